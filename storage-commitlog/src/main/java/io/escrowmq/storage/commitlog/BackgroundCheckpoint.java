@@ -5,7 +5,9 @@ import io.escrowmq.storage.commitlog.views.ViewStore;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes a checkpoint of the views on behalf of a background task, such as retention. The engine thread only starts the flush and keeps acknowledging sends, while the task's own thread waits for the files. Thread-safe.
+ * Writes a checkpoint of the views on behalf of a background task, such as retention. The engine
+ * thread only starts the flush and keeps acknowledging sends, while the task's own thread waits for
+ * the files. Thread-safe.
  */
 record BackgroundCheckpoint(LogViews views, EngineThread thread) {
 

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Applies batches that {@link BatchSequencer} has ordered to the views (the indexes derived from the log), and completes their receipts, in log order, as soon as the
- * batches have the requested durability. Confined to the engine thread.
+ * Applies batches that {@link BatchSequencer} has ordered to the views (the indexes derived from
+ * the log), and completes their receipts, in log order, as soon as the batches have the requested
+ * durability. Confined to the engine thread.
  */
 final class BatchCommitter {
 
@@ -58,15 +59,13 @@ final class BatchCommitter {
   }
 
   /**
- * Returns the last Raft entry that has been applied to the views; only for a replicated store.
- */
+   * Returns the last Raft entry that has been applied to the views; only for a replicated store.
+   */
   LogViews.AppliedEntry appliedEntry() {
     return appliedEntry;
   }
 
-  /**
- * Records that all Raft entries up to the given one have been applied to the views.
- */
+  /** Records that all Raft entries up to the given one have been applied to the views. */
   void recordAppliedEntry(LogViews.AppliedEntry entry) {
     appliedEntry = entry;
   }
@@ -182,8 +181,10 @@ final class BatchCommitter {
   }
 
   /**
- * Completes the receipt of one batch. A batch that changed nothing was answered from the local views without a log write, so it fails if another member may have become the leader meanwhile. Any other batch needs no such check, because its committed log write proves the leadership.
- */
+   * Completes the receipt of one batch. A batch that changed nothing was answered from the local
+   * views without a log write, so it fails if another member may have become the leader meanwhile.
+   * Any other batch needs no such check, because its committed log write proves the leadership.
+   */
   private void complete(PendingBatch pendingBatch) {
     if (pendingBatch.effects().isEmpty()) {
       Optional<StorageException> staleness = output.staleness();

@@ -27,8 +27,9 @@ import java.util.Optional;
 final class BatchSequencer {
 
   /**
- * The maximum number of batches that the sequencer takes from the ring buffer before it wakes the log writer. With a higher limit, the disk would be idle while the sequencer works.
- */
+   * The maximum number of batches that the sequencer takes from the ring buffer before it wakes the
+   * log writer. With a higher limit, the disk would be idle while the sequencer works.
+   */
   private static final int MAX_BATCHES_PER_ROUND = 128;
 
   /**
@@ -49,9 +50,7 @@ final class BatchSequencer {
   private long end;
   private long required;
 
-  /**
- * Creates a sequencer that appends after the last frame that recovery found.
- */
+  /** Creates a sequencer that appends after the last frame that recovery found. */
   BatchSequencer(
       RecoveredLog files,
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,
@@ -86,12 +85,13 @@ final class BatchSequencer {
   }
 
   /**
- * Forgets the offsets and outcomes assigned to batches that never reached the views, as after a loss of leadership. The caller must have failed those batches first.
- * 
- * @param appliedTail a tail at the log position up to which the views are current
- * @param storeId the current store id, since an empty store may have adopted that of another
- *     member
- */
+   * Forgets the offsets and outcomes assigned to batches that never reached the views, as after a
+   * loss of leadership. The caller must have failed those batches first.
+   *
+   * @param appliedTail a tail at the log position up to which the views are current
+   * @param storeId the current store id, since an empty store may have adopted that of another
+   *     member
+   */
   void resetToApplied(LogTail appliedTail, long storeId) {
     rules.resetToApplied();
     tail = appliedTail;
@@ -138,8 +138,10 @@ final class BatchSequencer {
   }
 
   /**
- * Accepts messages again after the log ran out of space, once creating the next segment no longer fails. A successful write is not used as the signal, because a small batch may still fit into the active segment of a full disk.
- */
+   * Accepts messages again after the log ran out of space, once creating the next segment no longer
+   * fails. A successful write is not used as the signal, because a small batch may still fit into
+   * the active segment of a full disk.
+   */
   private void checkSpaceAvailable() {
     if (admission.isShortOfSpace() && tail.failure().isEmpty()) {
       admission.onSpaceAvailable();
@@ -178,9 +180,10 @@ final class BatchSequencer {
   }
 
   /**
- * Returns whether the batch may use the active segment. If the next segment cannot be created,
- * the end of the active segment is reserved for batches without messages, such as transaction decisions and consumer offsets.
- */
+   * Returns whether the batch may use the active segment. If the next segment cannot be created,
+   * the end of the active segment is reserved for batches without messages, such as transaction
+   * decisions and consumer offsets.
+   */
   private boolean hasRoom(SubmittedBatch next) {
     long reserve = (tail.active().end() - tail.active().base()) / RESERVE_DIVISOR;
     return tail.hasRoom(next.frameBytes() + reserve)
@@ -273,8 +276,9 @@ final class BatchSequencer {
   }
 
   /**
- * Determines the outcome and the queue offset of each record in order, writes both into the frame, and returns one outcome per mutation.
- */
+   * Determines the outcome and the queue offset of each record in order, writes both into the
+   * frame, and returns one outcome per mutation.
+   */
   private List<Outcome> decideOps(
       SubmittedBatch batch, FrameSealer sealer, int frameAt, List<ViewEffect> effects) {
     List<Outcome> outcomes = new ArrayList<>(Math.max(batch.mutations().size(), 1));

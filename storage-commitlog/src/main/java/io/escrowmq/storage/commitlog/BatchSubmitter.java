@@ -39,11 +39,13 @@ final class BatchSubmitter {
   private final AtomicLong externalBytes = new AtomicLong();
 
   /**
- * Creates a submitter that writes through the ring.
- * 
- * @param engine wakes the engine thread
- * @param output the destination of frames. While the output is writing a group, the submitter does not wake the engine thread, because the output wakes that thread when the group is done. This saves a busy server one wake-up per message
- */
+   * Creates a submitter that writes through the ring.
+   *
+   * @param engine wakes the engine thread
+   * @param output the destination of frames. While the output is writing a group, the submitter
+   *     does not wake the engine thread, because the output wakes that thread when the group is
+   *     done. This saves a busy server one wake-up per message
+   */
   BatchSubmitter(
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,
       Signal engine,
@@ -123,8 +125,10 @@ final class BatchSubmitter {
   }
 
   /**
- * Copies a message body from an expiring segment to the end of the log. The receipt's outcome shows whether the copy replaced the original, which it does not if the message was removed meanwhile.
- */
+   * Copies a message body from an expiring segment to the end of the log. The receipt's outcome
+   * shows whether the copy replaced the original, which it does not if the message was removed
+   * meanwhile.
+   */
   void submitMove(LogOp move, Message body, CompletableFuture<WriteReceipt> receipt) {
     admission.checkWritable();
     submitExternal(
@@ -151,8 +155,9 @@ final class BatchSubmitter {
   }
 
   /**
- * Encodes a frame into its own buffer instead of the ring buffer. A placeholder in the ring buffer determines the frame's order among the other batches.
- */
+   * Encodes a frame into its own buffer instead of the ring buffer. A placeholder in the ring
+   * buffer determines the frame's order among the other batches.
+   */
   private void submitExternal(
       int frameBytes,
       List<Mutation> mutations,
@@ -165,11 +170,11 @@ final class BatchSubmitter {
     try {
       ByteBuffer frame = ByteBuffer.allocateDirect(frameBytes);
       List<LogOp> logOps = records.apply(new FrameEncoder(frame, 0));
-      int place = FrameLayout.ALIGNMENT;
+      int placeholderBytes = FrameLayout.ALIGNMENT;
       publish(
-          claim(place),
+          claim(placeholderBytes),
           new SubmittedBatch(
-              receipt, mutations, logOps, place, frameBytes, frame, sync, false, epoch));
+              receipt, mutations, logOps, placeholderBytes, frameBytes, frame, sync, false, epoch));
       published = true;
     } finally {
       if (!published) {

@@ -83,8 +83,11 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   /**
- * Returns the positions of the matching messages in a series: consecutive appends with the same id prefix, which share one index row (see {@link MessageSeriesDetector}). Scans the log instead of the queues, because the first messages of the series may already be trimmed from their queues.
- */
+   * Returns the positions of the matching messages in a series: consecutive appends with the same
+   * id prefix, which share one index row (see {@link MessageSeriesDetector}). Scans the log instead
+   * of the queues, because the first messages of the series may already be trimmed from their
+   * queues.
+   */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
     Optional<Message> firstOfSeries = Optional.empty();

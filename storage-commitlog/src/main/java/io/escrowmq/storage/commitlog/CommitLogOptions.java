@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The parsed settings of the commitlog engine. The {@link StorageOption} constants document each setting.
+ * The parsed settings of the commitlog engine. The {@link StorageOption} constants document each
+ * setting.
  */
 record CommitLogOptions(
     int ringBytes,

@@ -97,8 +97,10 @@ record CommitLogReader(
   }
 
   /**
- * Finds a message inside a record batch. The position of such a message is the position of the batch's record plus the message's index (0 to 255), so each aligned record start in that range is tried.
- */
+   * Finds a message inside a record batch. The position of such a message is the position of the
+   * batch's record plus the message's index (0 to 255), so each aligned record start in that range
+   * is tried.
+   */
   private Optional<Message> entryAt(long position) {
     Optional<Message> found = Optional.empty();
     for (long start = position & -Long.BYTES;

@@ -10,7 +10,8 @@ import java.util.Set;
 
 /**
  * Takes snapshots of an open store: the views as of their last checkpoint, and the log up to the
- * last acknowledged batch. Opening a snapshot replays the difference, as after a crash. Retention waits while a snapshot is taken; reads and writes continue.
+ * last acknowledged batch. Opening a snapshot replays the difference, as after a crash. Retention
+ * waits while a snapshot is taken; reads and writes continue.
  */
 record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMaintenance maintenance)
     implements Snapshots.OfFiles {

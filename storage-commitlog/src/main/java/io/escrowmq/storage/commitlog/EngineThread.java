@@ -154,11 +154,13 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
- * Starts a checkpoint, unless the previous one is still being flushed or too many rows are still buffered in memory. RocksDB writes the checkpoint's files in the background. Engine thread only.
- * 
- * @return false if the checkpoint cannot start yet; retry shortly
- * @throws StorageException if the log has failed or the disk lacks space
- */
+   * Starts a checkpoint, unless the previous one is still being flushed or too many rows are still
+   * buffered in memory. RocksDB writes the checkpoint's files in the background. Engine thread
+   * only.
+   *
+   * @return false if the checkpoint cannot start yet; retry shortly
+   * @throws StorageException if the log has failed or the disk lacks space
+   */
   boolean beginCheckpoint() {
     Optional<StorageException> failure = device.failure();
     if (failure.isPresent()) {
@@ -236,8 +238,9 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
- * Returns whether the disk has room for a checkpoint. Measures the free space first, because another process may have just filled the disk.
- */
+   * Returns whether the disk has room for a checkpoint. Measures the free space first, because
+   * another process may have just filled the disk.
+   */
   private boolean hasRoom() {
     try {
       files.pressure().sample();

@@ -8,8 +8,9 @@ import io.escrowmq.storage.commitlog.views.LogViews;
 import java.util.Map;
 
 /**
- * Applies frames whose outcomes are already recorded to the views, through the same {@link MutationRules} as live batches. Used for recovery after the last checkpoint, and by followers for the leader's frames. Sequencer thread
- * only.
+ * Applies frames whose outcomes are already recorded to the views, through the same {@link
+ * MutationRules} as live batches. Used for recovery after the last checkpoint, and by followers for
+ * the leader's frames. Sequencer thread only.
  */
 final class FrameReplayer {
 

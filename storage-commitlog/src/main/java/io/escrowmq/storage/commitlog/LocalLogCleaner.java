@@ -41,7 +41,7 @@ record LocalLogCleaner(
 
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
-    expiry.minimums(boundary).entrySet().stream()
+    expiry.minOffsetsAt(boundary).entrySet().stream()
         .gather(Gatherers.windowFixed(QUEUES_PER_STEP))
         .forEach(minimums -> runOnEngineThread(() -> expiry.raiseMinimums(minimums)));
     runOnEngineThread(() -> expiry.dropRowsBefore(boundary, firstTimeMs));

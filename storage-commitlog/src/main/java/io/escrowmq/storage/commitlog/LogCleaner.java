@@ -19,8 +19,6 @@ interface LogCleaner {
    */
   int deleteLogBefore(long boundary, long firstTimeMs) throws IOException;
 
-  /**
- * On a follower, deletes the segments and decisions that the leader has declared expired.
- */
+  /** On a follower, deletes the segments and decisions that the leader has declared expired. */
   void followLeader() throws IOException;
 }

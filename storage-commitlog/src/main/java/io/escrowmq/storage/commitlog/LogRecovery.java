@@ -39,8 +39,10 @@ final class LogRecovery {
   record RecoveryResult(long end, long storeTimeMs, long frames) {
 
     /**
- * Returns a copy whose end position excludes the header of a last segment that has no frame yet. Replicas compare log ends in this form, because each replica creates empty segments independently.
- */
+     * Returns a copy whose end position excludes the header of a last segment that has no frame
+     * yet. Replicas compare log ends in this form, because each replica creates empty segments
+     * independently.
+     */
     RecoveryResult endBefore(LogSegments segments) {
       return new RecoveryResult(segments.endBefore(end), storeTimeMs, frames);
     }

@@ -20,7 +20,8 @@ import java.util.Optional;
 
 /**
  * Determines the effect of each mutation from the store's state, which includes all batches
- * sequenced so far. Live batches and frames that are replayed from the log both pass through this class. Sequencer thread only.
+ * sequenced so far. Live batches and frames that are replayed from the log both pass through this
+ * class. Sequencer thread only.
  */
 final class MutationRules implements Preconditions.Known {
 
@@ -61,9 +62,7 @@ final class MutationRules implements Preconditions.Known {
     overlay.removeUpTo(number);
   }
 
-  /**
- * Forgets the effects of all batches that were sequenced but never applied to the views.
- */
+  /** Forgets the effects of all batches that were sequenced but never applied to the views. */
   void resetToApplied() {
     overlay = new PendingStateOverlay();
     views.queuesView().resetToApplied();
@@ -102,8 +101,10 @@ final class MutationRules implements Preconditions.Known {
   }
 
   /**
- * Like {@link #decide}, for a record from the log that is known to have taken effect. A hold or a restored decision is therefore applied even if an older decision for its id is still stored: that decision had expired when the record was written.
- */
+   * Like {@link #decide}, for a record from the log that is known to have taken effect. A hold or a
+   * restored decision is therefore applied even if an older decision for its id is still stored:
+   * that decision had expired when the record was written.
+   */
   RecordResult replay(LogOp op) {
     return switch (op) {
       case LogOp.Hold hold ->

@@ -25,8 +25,10 @@ final class QueueScan {
   private static final int MAX_ATTEMPTS = 3;
 
   /**
- * A read stops early, with the messages found so far, once the store has loaded this many bytes from disk since the read began. If a queue's messages are far apart in the log, each one costs a disk read, and the whole read could outlast the client's timeout.
- */
+   * A read stops early, with the messages found so far, once the store has loaded this many bytes
+   * from disk since the read began. If a queue's messages are far apart in the log, each one costs
+   * a disk read, and the whole read could outlast the client's timeout.
+   */
   private static final long MAX_COLD_BYTES = 8L << 20;
 
   private final QueuesView queuesView;
@@ -60,15 +62,16 @@ final class QueueScan {
   }
 
   /**
- * Returns the messages, with each record batch still packed in its envelope (the single stored message that wraps the batch).
- */
+   * Returns the messages, with each record batch still packed in its envelope (the single stored
+   * message that wraps the batch).
+   */
   List<Message> asStored(PinnedEnvelopes source) {
     return read(entry -> addEnvelope(entry, source));
   }
 
   /**
- * Adds a record batch to the result, and returns whether the read may continue after the batch.
- */
+   * Adds a record batch to the result, and returns whether the read may continue after the batch.
+   */
   @FunctionalInterface
   private interface BatchStep {
     boolean add(IndexEntry entry);
@@ -206,8 +209,9 @@ final class QueueScan {
   }
 
   /**
- * Reads a message whose segment was deleted during this read. Retention may have copied the body to a newer segment; the result is empty if the message has expired instead.
- */
+   * Reads a message whose segment was deleted during this read. Retention may have copied the body
+   * to a newer segment; the result is empty if the message has expired instead.
+   */
   private Optional<Message> movedMessage(IndexEntry found) {
     IndexEntry entry = found;
     for (int i = 0; i < MAX_ATTEMPTS && !isDeleted(); i++) {

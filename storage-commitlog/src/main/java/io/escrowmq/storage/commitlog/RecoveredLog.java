@@ -16,7 +16,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The components of a store that has been opened and recovered: the segments, the views, the file that records the synced position, and the recovered end of the log.
+ * The components of a store that has been opened and recovered: the segments, the views, the file
+ * that records the synced position, and the recovered end of the log.
  */
 record RecoveredLog(
     CommitLogOptions options,
@@ -51,11 +52,11 @@ record RecoveredLog(
             LogSegments.open(disk, directory.resolve(LOG), kind.log(), options.segmentFiles()));
     DiskPressure pressure = new DiskPressure(disk, directory, options.disk(), segments.spares());
     pressure.sample();
-    SegmentPreallocator supply =
+    SegmentPreallocator preallocator =
         closeableStack.add(
             new SegmentPreallocator(segments, context.time(), pressure, signal::raise));
     if (segments.isEmpty()) {
-      segments.add(supply.createNow(0, options.firstSegmentBytes()));
+      segments.add(preallocator.createNow(0, options.firstSegmentBytes()));
     }
     segments.checkDirectIo();
     DurableMark mark =
@@ -67,7 +68,7 @@ record RecoveredLog(
     return new RecoveredLog(
         options,
         segments,
-        supply,
+        preallocator,
         pressure,
         closeableStack.add(recovered.logViews()),
         recovered.rules(),

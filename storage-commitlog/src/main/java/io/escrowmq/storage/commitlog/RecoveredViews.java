@@ -23,8 +23,9 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
   private static final String ASIDE = "views-aside";
 
   /**
- * The directory to which the old views move after a successful rebuild, to be deleted. A crash may leave it partly deleted, so it is never used again.
- */
+   * The directory to which the old views move after a successful rebuild, to be deleted. A crash
+   * may leave it partly deleted, so it is never used again.
+   */
   private static final String REPLACED = "views-replaced";
 
   /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */

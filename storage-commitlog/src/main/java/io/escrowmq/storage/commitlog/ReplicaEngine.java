@@ -23,8 +23,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The engine of one member of a replicated store. Unlike the engine of a single node, it can apply frames from the leader, and can drop batches that it sequenced as the leader but that were never committed. Methods marked
- * "engine thread only" must run within {@link #call} or {@link #post}.
+ * The engine of one member of a replicated store. Unlike the engine of a single node, it can apply
+ * frames from the leader, and can drop batches that it sequenced as the leader but that were never
+ * committed. Methods marked "engine thread only" must run within {@link #call} or {@link #post}.
  */
 public final class ReplicaEngine implements AutoCloseable {
 
@@ -143,8 +144,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
- * Applies the batches that this member sequenced as the leader and that are now committed, and completes their receipts. Engine thread only.
- */
+   * Applies the batches that this member sequenced as the leader and that are now committed, and
+   * completes their receipts. Engine thread only.
+   */
   public void commit(LogViews.AppliedEntry entry) {
     BatchCommitter committer = runtime.thread().committer();
     while (committer.commitReady()) {
@@ -154,12 +156,12 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
- * Applies the frames of another leader. No batch of this member's own leadership may be pending. Engine
- * thread only.
- * 
- * @param end the log position after the frames
- * @throws StorageException.Corrupt if the frames are inconsistent with the local state
- */
+   * Applies the frames of another leader. No batch of this member's own leadership may be pending.
+   * Engine thread only.
+   *
+   * @param end the log position after the frames
+   * @throws StorageException.Corrupt if the frames are inconsistent with the local state
+   */
   public void replay(List<LogFrame> frames, long end, LogViews.AppliedEntry entry) {
     frames.forEach(frameReplayer::frame);
     BatchCommitter committer = runtime.thread().committer();
@@ -169,9 +171,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
- * Fails this member's own pending batches that end after the log position; they will never take effect. Engine
- * thread only.
- */
+   * Fails this member's own pending batches that end after the log position; they will never take
+   * effect. Engine thread only.
+   */
   public void dropAfter(long position, StorageException cause) {
     runtime.thread().committer().dropAfter(position, cause);
   }
@@ -182,9 +184,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
- * Forgets the offsets and outcomes assigned to batches that never reached the views, and places the next frame at the end of
- * the log. No batch may be pending. Engine thread only.
- */
+   * Forgets the offsets and outcomes assigned to batches that never reached the views, and places
+   * the next frame at the end of the log. No batch may be pending. Engine thread only.
+   */
   public void resetToApplied() {
     RecoveredLog files = runtime.files();
     runtime

@@ -48,7 +48,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
 
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
-    views.expiry().minimums(boundary).entrySet().stream()
+    views.expiry().minOffsetsAt(boundary).entrySet().stream()
         .<Mutation>map(queue -> new Mutation.Trim(queue.getKey(), queue.getValue()))
         .gather(Gatherers.windowFixed(TRIMS_PER_BATCH))
         .forEach(this::write);

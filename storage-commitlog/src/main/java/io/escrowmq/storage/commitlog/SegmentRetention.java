@@ -128,7 +128,7 @@ final class SegmentRetention {
     if (expired.isEmpty()) {
       return expired;
     }
-    Map<QueueId, Long> planned = expiry.minimums(expired.getLast().end());
+    Map<QueueId, Long> planned = expiry.minOffsetsAt(expired.getLast().end());
     Map<QueueId, Long> permitted = readers.deletableBelow(planned, files.views().tables());
     if (permitted.equals(planned)) {
       return expired;
@@ -137,7 +137,7 @@ final class SegmentRetention {
   }
 
   private boolean isPermitted(LogSegment segment, Map<QueueId, Long> deletableBelow) {
-    return expiry.minimums(segment.end()).entrySet().stream()
+    return expiry.minOffsetsAt(segment.end()).entrySet().stream()
         .allMatch(end -> end.getValue() <= deletableBelow.getOrDefault(end.getKey(), 0L));
   }
 
@@ -172,8 +172,9 @@ final class SegmentRetention {
   }
 
   /**
- * Returns whether a nearly full disk justifies deleting the oldest segment before it has expired. That requires that all its messages have been consumed, and that deleting the file frees space.
- */
+   * Returns whether a nearly full disk justifies deleting the oldest segment before it has expired.
+   * That requires that all its messages have been consumed, and that deleting the file frees space.
+   */
   private boolean mayDeleteEarly(LogSegment oldest) throws IOException {
     Map<QueueId, Long> next = new HashMap<>();
     expiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
@@ -189,8 +190,9 @@ final class SegmentRetention {
   }
 
   /**
- * Returns false if the segment's file is hard-linked into a backup, because deleting the segment would then lose its messages without freeing space.
- */
+   * Returns false if the segment's file is hard-linked into a backup, because deleting the segment
+   * would then lose its messages without freeing space.
+   */
   private static boolean freesSpace(LogSegment oldest) throws IOException {
     boolean shared = HardLinks.isShared(oldest.path());
     if (shared) {

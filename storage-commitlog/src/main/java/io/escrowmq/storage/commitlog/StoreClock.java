@@ -13,7 +13,7 @@ final class StoreClock {
   private final FrameRingBuffer<?> frameRingBuffer;
   private final TimeSource time;
   private long nowMs;
-  private long readFor;
+  private long validUpToPosition;
 
   /** Starts at the store time of the last frame, in milliseconds since the epoch. */
   StoreClock(FrameRingBuffer<?> frameRingBuffer, TimeSource time, long nowMs) {
@@ -29,10 +29,10 @@ final class StoreClock {
 
   /** Updates the time for the batch at the head of the ring, which is taken next. */
   void take() {
-    if (frameRingBuffer.head() >= readFor) {
+    if (frameRingBuffer.head() >= validUpToPosition) {
       // The position is read before the clock, so that a batch that arrives in between causes
       // another clock read.
-      readFor = frameRingBuffer.claimed();
+      validUpToPosition = frameRingBuffer.claimed();
       notBefore(time.nowMs());
     }
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A batch in the ring buffer, on its way from the caller's thread to the sequencer.
- * 
+ *
  * @param mutations the caller's mutations; empty for a frame that retention writes
  * @param ops the records of the frame
  * @param claimBytes the space claimed in the ring
@@ -35,8 +35,9 @@ record SubmittedBatch(
   static final SubmittedBatch PADDING = empty(new CompletableFuture<>(), 0);
 
   /**
- * Returns a placeholder for ring space that was claimed but not filled, because encoding failed. The sequencer skips the placeholder.
- */
+   * Returns a placeholder for ring space that was claimed but not filled, because encoding failed.
+   * The sequencer skips the placeholder.
+   */
   static SubmittedBatch empty(CompletableFuture<WriteReceipt> receipt, int claimBytes) {
     return new SubmittedBatch(receipt, List.of(), List.of(), claimBytes, 0, null, false, false, 0);
   }

@@ -10,8 +10,11 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes finished frames to the log writer, and decides when the log is synced. The sync of a batch that no client waits for, such as a transaction's commit, is deferred until the next batch. The reason is that a producer begins its next transaction right after a commit, and would otherwise wait for two consecutive syncs.
- * 
+ * Passes finished frames to the log writer, and decides when the log is synced. The sync of a batch
+ * that no client waits for, such as a transaction's commit, is deferred until the next batch. The
+ * reason is that a producer begins its next transaction right after a commit, and would otherwise
+ * wait for two consecutive syncs.
+ *
  * <p>Under a light load the engine thread writes and syncs the frames itself, because waking the
  * writer and being woken by the writer takes more processor time than all other work on a few
  * batches. Under a heavier load the writer syncs one group while the engine thread commits the
@@ -23,18 +26,19 @@ final class SyncScheduler {
   private static final long MAX_SYNC_DELAY_NANOS = 300_000;
 
   /**
- * The maximum number of sequencer rounds by which a sync is deferred, if batches keep arriving but none of them requests a sync.
- */
+   * The maximum number of sequencer rounds by which a sync is deferred, if batches keep arriving
+   * but none of them requests a sync.
+   */
   private static final int MAX_DEFERRED_ROUNDS = 16;
 
   /**
- * The engine thread writes the log itself only while at most this many batches are pending. It first applies the batches that are already durable, and applying this many takes about as long as waking the writer thread.
- */
+   * The engine thread writes the log itself only while at most this many batches are pending. It
+   * first applies the batches that are already durable, and applying this many takes about as long
+   * as waking the writer thread.
+   */
   static final int MAX_INLINE_BATCHES = 16;
 
-  /**
- * The engine thread writes the log itself only while at most this many bytes are unwritten.
- */
+  /** The engine thread writes the log itself only while at most this many bytes are unwritten. */
   static final int MAX_INLINE_BYTES = 64 << 10;
 
   private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
@@ -66,8 +70,9 @@ final class SyncScheduler {
   }
 
   /**
- * Queues a write request. After the write, the writer releases all ring buffer space that the sequencer has consumed so far.
- */
+   * Queues a write request. After the write, the writer releases all ring buffer space that the
+   * sequencer has consumed so far.
+   */
   void submit(
       LogSegment segment,
       long position,
@@ -94,8 +99,9 @@ final class SyncScheduler {
   }
 
   /**
- * Ends the deferral of a sync if a client waits for a batch that changed nothing. Such a batch needs no sync itself, but completes only after all earlier batches.
- */
+   * Ends the deferral of a sync if a client waits for a batch that changed nothing. Such a batch
+   * needs no sync itself, but completes only after all earlier batches.
+   */
   void onBatchWithoutEffect(SubmittedBatch batch) {
     if (deferredRounds > 0 && !batch.deferSync()) {
       deferredRounds = MAX_DEFERRED_ROUNDS;

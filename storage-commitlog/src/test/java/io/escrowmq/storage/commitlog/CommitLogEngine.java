@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * The commitlog engine for the contract kit, with small segments and frequent checkpoints.
- */
+/** The commitlog engine for the contract kit, with small segments and frequent checkpoints. */
 public record CommitLogEngine() implements EngineUnderTest {
 
   public static final long SEGMENT_BYTES = 256 * 1024;

@@ -8,9 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies the defaults and ranges of the options, and the errors for misspelled options.
- */
+/** Verifies the defaults and ranges of the options, and the errors for misspelled options. */
 class CommitLogOptionsTest {
 
   @Test

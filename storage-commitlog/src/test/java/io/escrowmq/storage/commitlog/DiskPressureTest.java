@@ -161,9 +161,7 @@ class DiskPressureTest {
     }
   }
 
-  /**
- * Writes a small row, like a consumer's offset commit.
- */
+  /** Writes a small row, like a consumer's offset commit. */
   private void putRow() {
     write(WriteBatch.of(new Mutation.Put("progress", Bytes.utf8("group"), Bytes.utf8("7"))));
   }

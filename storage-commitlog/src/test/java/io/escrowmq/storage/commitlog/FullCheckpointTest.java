@@ -30,9 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies checkpoints of the views on a full disk.
- */
+/** Verifies checkpoints of the views on a full disk. */
 class FullCheckpointTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -55,8 +53,10 @@ class FullCheckpointTest {
   }
 
   /**
- * One file of the checkpoint fails for lack of space, and later files would succeed. RocksDB's automatic recovery would then flush all memtables, and the next start would find decisions that are ahead of the checkpoint's log position.
- */
+   * One file of the checkpoint fails for lack of space, and later files would succeed. RocksDB's
+   * automatic recovery would then flush all memtables, and the next start would find decisions that
+   * are ahead of the checkpoint's log position.
+   */
   @Test
   void aCheckpointThatFindsNoRoomEndsWritingUntilTheRestart() throws Exception {
     for (int i = 0; i < HOLDS; i++) {

@@ -14,21 +14,18 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/**
- * Creates views whose recorded log position is earlier than the data that they contain.
- */
+/** Creates views whose recorded log position is earlier than the data that they contain. */
 final class LateViews {
 
   /**
- * The column families with data that only a checkpoint writes: its position, the hold counts and the queue bounds.
- */
+   * The column families with data that only a checkpoint writes: its position, the hold counts and
+   * the queue bounds.
+   */
   private static final List<String> CHECKPOINTED = List.of("default", "queues");
 
   private LateViews() {}
 
-  /**
- * Restores the rows of an earlier checkpoint, and leaves all other rows unchanged.
- */
+  /** Restores the rows of an earlier checkpoint, and leaves all other rows unchanged. */
   static void putBack(Path views, Path earlier) throws RocksDBException {
     try (OpenViews now = new OpenViews(views);
         OpenViews then = new OpenViews(earlier);

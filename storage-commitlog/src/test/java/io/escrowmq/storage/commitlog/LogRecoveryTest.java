@@ -43,9 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies the recovery of stores whose files were damaged or changed after they were closed.
- */
+/** Verifies the recovery of stores whose files were damaged or changed after they were closed. */
 class LogRecoveryTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -138,8 +136,9 @@ class LogRecoveryTest {
   }
 
   /**
- * Without an early checkpoint, a server that is killed repeatedly would have more log to replay at each start.
- */
+   * Without an early checkpoint, a server that is killed repeatedly would have more log to replay
+   * at each start.
+   */
   @Test
   void whatWasReplayedIsSoonInACheckpoint() throws IOException {
     fillALittle();
@@ -266,9 +265,7 @@ class LogRecoveryTest {
         .hasMessageContaining("different stores");
   }
 
-  /**
- * RocksDB leaves the views in this state if it recovers from a full disk automatically.
- */
+  /** RocksDB leaves the views in this state if it recovers from a full disk automatically. */
   @Test
   void viewsAheadOfTheirLogPositionAreRebuiltFromAWholeLog() throws Exception {
     fixture.open();

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Uses more holds than the memory buffer keeps, so that some are in memory, some in the database, and some being moved.
+ * Uses more holds than the memory buffer keeps, so that some are in memory, some in the database,
+ * and some being moved.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ManyHoldsTest {

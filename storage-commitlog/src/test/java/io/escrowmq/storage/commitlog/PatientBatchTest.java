@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that a batch with a deferred sync is eventually synced, whatever else the writer is doing.
+ * Verifies that a batch with a deferred sync is eventually synced, whatever else the writer is
+ * doing.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PatientBatchTest {

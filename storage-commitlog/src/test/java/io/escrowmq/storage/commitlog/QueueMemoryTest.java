@@ -17,9 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that idle queues are evicted from the server's memory.
- */
+/** Verifies that idle queues are evicted from the server's memory. */
 class QueueMemoryTest {
 
   private static final int QUEUES = 3000;

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that a batch's store time is never earlier than its submission.
- */
+/** Verifies that a batch's store time is never earlier than its submission. */
 class StoreTimeTest {
 
   private static final long START_MS = 1_700_000_000_000L;
@@ -46,9 +44,7 @@ class StoreTimeTest {
     return WriteBatch.of(new Mutation.Put("t", Bytes.utf8("k"), Bytes.utf8("v")));
   }
 
-  /**
- * A clock that advances by a second and triggers a write while the engine is reading it.
- */
+  /** A clock that advances by a second and triggers a write while the engine is reading it. */
   private static final class InterruptedClock implements TimeSource {
     private final AtomicLong nowMs = new AtomicLong(START_MS);
     private final CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();

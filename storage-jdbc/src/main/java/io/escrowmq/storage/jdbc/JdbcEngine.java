@@ -65,13 +65,13 @@ final class JdbcEngine implements AutoCloseable {
   private static final long OWNERSHIP_RETRY_MS = 100;
   private static final long SAVE_INTERVAL_MS = 1_000;
 
-  private final StoreOwnershipGuard claim;
+  private final StoreOwnershipGuard ownership;
   private final @Nullable StoreLock lock;
   private final ReaderPool readerPool;
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreHealthTracker condition;
+  private final StoreHealthTracker healthTracker;
   private final WriteDeadlineWatchdog watchdog;
   private final TimeSource time;
   private final JdbcMaintenance maintenance;
@@ -81,22 +81,22 @@ final class JdbcEngine implements AutoCloseable {
   private JdbcEngine(
       StorageSettings settings,
       StorageContext context,
-      StoreOwnershipGuard claim,
+      StoreOwnershipGuard ownership,
       @Nullable StoreLock lock,
       OwnerCache cache,
       WriterSession session) {
-    this.claim = claim;
-    JdbcOptions options = claim.connectionFactory().options();
+    this.ownership = ownership;
+    JdbcOptions options = ownership.connectionFactory().options();
     this.lock = lock;
     this.cache = cache;
     this.jobs = new JobQueue(options);
     this.receiptDispatcher = new ReceiptDispatcher();
-    this.readerPool = new ReaderPool(claim.connectionFactory());
-    this.condition = new StoreHealthTracker(session.durability(), session.counters());
+    this.readerPool = new ReaderPool(ownership.connectionFactory());
+    this.healthTracker = new StoreHealthTracker(session.durability(), session.counters());
     this.time = context.time();
     this.watchdog =
         new WriteDeadlineWatchdog(
-            jobs, receiptDispatcher, condition, time, options.writeDeadlineMs());
+            jobs, receiptDispatcher, healthTracker, time, options.writeDeadlineMs());
     RetentionClock clock =
         new RetentionClock(
             time,
@@ -109,13 +109,13 @@ final class JdbcEngine implements AutoCloseable {
             jobs,
             new JdbcTables(readerPool, "mq_row"),
             new RetentionDeleter(cache, settings.decisionRetention()),
-            condition,
+            healthTracker,
             clock);
-    this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, condition, retentionTask);
+    this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask);
     GroupCommitWriter.WriterDependencies writerContext =
-        new GroupCommitWriter.WriterDependencies(condition, watchdog, time);
+        new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, time);
     GroupCommitWriter work =
-        new GroupCommitWriter(claim, session, cache, jobs, receiptDispatcher, writerContext);
+        new GroupCommitWriter(ownership, session, cache, jobs, receiptDispatcher, writerContext);
     this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);
     // Use two threads, so that a long retention run does not delay writing the LastCommitFile.
     this.maintenanceExecutor =
@@ -151,12 +151,13 @@ final class JdbcEngine implements AutoCloseable {
         String store = handle.getConnection().getCatalog() + "." + connectionFactory.schema(handle);
         file = new LastCommitFile(settings.directory(), store);
       }
-      StoreOwnershipGuard claim =
+      StoreOwnershipGuard ownership =
           new StoreOwnershipGuard(
               connectionFactory,
               new RewindDetector(file, observed, cache.queueHeadCache(), context.time()));
       JdbcEngine engine =
-          new JdbcEngine(settings, context, claim, lock, cache, acquireOwnership(claim, cache));
+          new JdbcEngine(
+              settings, context, ownership, lock, cache, acquireOwnership(ownership, cache));
       engine.start(options.retentionIntervalMs());
       return engine;
     } catch (SQLException | RuntimeException e) {
@@ -169,29 +170,27 @@ final class JdbcEngine implements AutoCloseable {
     }
   }
 
-  StoreHealthTracker condition() {
-    return condition;
+  StoreHealthTracker healthTracker() {
+    return healthTracker;
   }
 
   AssembledStorage.Parts parts() {
     return new AssembledStorage.Parts(
-        new JdbcLog(readerPool, cache, receiptDispatcher, condition::health),
+        new JdbcLog(readerPool, cache, receiptDispatcher, healthTracker::health),
         new JdbcEscrow(readerPool, cache),
         new JdbcTables(readerPool, "mq_row"),
         new JdbcIndex(readerPool, cache.queueHeadCache()),
         maintenance,
         new JdbcSnapshots(
-            claim.connectionFactory(),
+            ownership.connectionFactory(),
             cache.bucketRegistry(),
             cache.decisions(),
             receiptDispatcher));
   }
 
-  /**
- * Returns the intake (outbox) table in the store's own database, if the dialect supports one.
- */
+  /** Returns the intake (outbox) table in the store's own database, if the dialect supports one. */
   Optional<StoreIntake> intake(IntakeScope scope) {
-    ConnectionFactory connectionFactory = claim.connectionFactory();
+    ConnectionFactory connectionFactory = ownership.connectionFactory();
     if (!connectionFactory.dialect().intake().inStore()) {
       return Optional.empty();
     }
@@ -217,8 +216,8 @@ final class JdbcEngine implements AutoCloseable {
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
       PreparedBatch batch = preparation.get();
-      if (condition.isDown() && !jobs.isClosed()) {
-        throw SqlFailure.notWritten(condition.reason());
+      if (healthTracker.isDown() && !jobs.isClosed()) {
+        throw SqlFailure.notWritten(healthTracker.reason());
       }
       jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
     } catch (StorageException refused) {
@@ -234,11 +233,11 @@ final class JdbcEngine implements AutoCloseable {
     // Clears the interrupt flag, because closing the remaining components may also block.
     boolean interrupted = Thread.interrupted();
     if (first) {
-      claim.rewindDetector().save();
+      ownership.rewindDetector().save();
       maintenanceExecutor.shutdownNow();
       watchdog.close();
       receiptDispatcher.close();
-      condition.close();
+      healthTracker.close();
       readerPool.close();
       if (lock != null) {
         lock.close();
@@ -254,7 +253,7 @@ final class JdbcEngine implements AutoCloseable {
     watchdog.start();
     var _ =
         maintenanceExecutor.scheduleWithFixedDelay(
-            claim.rewindDetector()::save,
+            ownership.rewindDetector()::save,
             SAVE_INTERVAL_MS,
             SAVE_INTERVAL_MS,
             TimeUnit.MILLISECONDS);
@@ -279,15 +278,15 @@ final class JdbcEngine implements AutoCloseable {
    * shutting down. The timeout uses the system clock, not the store's time source, because the
    * other process runs in real time.
    */
-  private static WriterSession acquireOwnership(StoreOwnershipGuard claim, OwnerCache cache)
+  private static WriterSession acquireOwnership(StoreOwnershipGuard ownership, OwnerCache cache)
       throws SQLException {
     TimeSource real = TimeSource.system();
     long timeoutNs =
-        TimeUnit.MILLISECONDS.toNanos(claim.connectionFactory().options().ownTimeoutMs());
+        TimeUnit.MILLISECONDS.toNanos(ownership.connectionFactory().options().ownTimeoutMs());
     long beganNs = real.nanos();
     while (true) {
       try {
-        return WriterSession.open(claim, cache);
+        return WriterSession.open(ownership, cache);
       } catch (StoreTakenOverException taken) {
         if (real.nanos() - beganNs >= timeoutNs) {
           throw StorageException.fatal(

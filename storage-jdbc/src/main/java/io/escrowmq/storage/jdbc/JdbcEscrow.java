@@ -70,7 +70,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
                     readers.id(id))
                 .map((row, _) -> StoredDecisions.read(row))
                 .findFirst())
-        .map(cache.decisions()::remembered)
+        .map(cache.decisions()::unlessExpired)
         .orElse(HoldStatus.UNKNOWN);
   }
 

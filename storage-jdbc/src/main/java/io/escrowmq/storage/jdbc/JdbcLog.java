@@ -164,8 +164,10 @@ final class JdbcLog implements MessageLog {
   }
 
   /**
- * Reads messages from the database. If an earlier offset of the queue is known to be in a certain bucket (table partition), that bucket is queried first, and the later buckets only if it has no result.
- */
+   * Reads messages from the database. If an earlier offset of the queue is known to be in a certain
+   * bucket (table partition), that bucket is queried first, and the later buckets only if it has no
+   * result.
+   */
   private List<Message> read(QueueId queue, QueueHead head, long from, ReadLimits limits) {
     Optional<JdbcBucket> bucket = finder.of(queue, from);
     if (bucket.isPresent()) {

@@ -25,7 +25,7 @@ record JdbcMaintenance(
     ReaderPool readerPool,
     OwnerCache cache,
     JobQueue jobs,
-    StoreHealthTracker condition,
+    StoreHealthTracker healthTracker,
     JdbcRetentionTask jdbcRetentionTask)
     implements Maintenance {
 
@@ -80,7 +80,7 @@ record JdbcMaintenance(
 
   @Override
   public Map<String, Long> statistics() {
-    StoreCounters counters = condition.counters();
+    StoreCounters counters = healthTracker.counters();
     Map<String, Long> statistics = new HashMap<>();
     statistics.put("visible-messages", counters.visibleMessages);
     statistics.put("visible-bytes", counters.visibleBytes);
@@ -98,7 +98,7 @@ record JdbcMaintenance(
 
   @Override
   public StorageHealth health() {
-    return condition.health();
+    return healthTracker.health();
   }
 
   private record ChecksumResult(long position, long bytes, boolean intact) {}

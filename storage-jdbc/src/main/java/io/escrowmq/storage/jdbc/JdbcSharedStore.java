@@ -56,8 +56,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   private final Set<String> announced = ConcurrentHashMap.newKeySet();
 
   /**
- * Until this time, this server does not take over the expired leases of other servers. After an outage or a failover of the database, all leases look expired although their owners are alive. Each owner should get its shard back, because only the owner knows exactly which commits the database has lost.
- */
+   * Until this time, this server does not take over the expired leases of other servers. After an
+   * outage or a failover of the database, all leases look expired although their owners are alive.
+   * Each owner should get its shard back, because only the owner knows exactly which commits the
+   * database has lost.
+   */
   private volatile long takeoverAfterNs;
 
   /**

@@ -63,7 +63,7 @@ public final class JdbcStorage extends AssembledStorage {
 
   @Override
   public Set<Mishap> survives(Durability durability) {
-    return engine.condition().durability().survives(durability);
+    return engine.healthTracker().durability().survives(durability);
   }
 
   @Override

@@ -5,9 +5,7 @@ import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import java.nio.file.Path;
 import java.util.Map;
 
-/**
- * The JDBC engine on an H2 file, for the contract kit.
- */
+/** The JDBC engine on an H2 file, for the contract kit. */
 record H2Engine() implements EngineUnderTest {
 
   @Override

@@ -14,8 +14,8 @@ import io.escrowmq.spi.storage.testkit.contract.TableContract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Runs the suites that cover H2's own SQL, in every build. All suites run on PostgreSQL in every build, and
- * on H2 in campaigns.
+ * Runs the suites that cover H2's own SQL, in every build. All suites run on PostgreSQL in every
+ * build, and on H2 in campaigns.
  */
 class H2QuickContractTest extends EngineSuites {
 

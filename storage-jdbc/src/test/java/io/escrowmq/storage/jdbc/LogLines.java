@@ -11,9 +11,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
-/**
- * Captures the log output of the engine and the drivers, with stack traces, until it is closed.
- */
+/** Captures the log output of the engine and the drivers, with stack traces, until it is closed. */
 public final class LogLines implements AutoCloseable {
 
   private final List<String> lines = new CopyOnWriteArrayList<>();

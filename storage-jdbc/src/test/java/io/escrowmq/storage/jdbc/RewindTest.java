@@ -31,9 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies a running engine whose database loses commits or is taken over by another server.
- */
+/** Verifies a running engine whose database loses commits or is taken over by another server. */
 final class RewindTest {
 
   private static final QueueId ORDERS = new QueueId("orders", 0);

@@ -16,16 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches the missing part of the commitlog from another member. If retention has deleted that part there, first replaces the store with a copy of that member's files. Runs
- * on JRaft's thread.
+ * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches the
+ * missing part of the commitlog from another member. If retention has deleted that part there,
+ * first replaces the store with a copy of that member's files. Runs on JRaft's thread.
  */
 record CatchUpFetcher(MemberStore store, PeerDataClient others) {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUpFetcher.class);
 
   /**
- * A member that lags by more than this many bytes asks the followers first, to spare the leader. A member with less lag asks the leader first, because the group may need this member for a majority, and the leader is known to be running.
- */
+   * A member that lags by more than this many bytes asks the followers first, to spare the leader.
+   * A member with less lag asks the leader first, because the group may need this member for a
+   * majority, and the leader is known to be running.
+   */
   private static final long LARGE_GAP_BYTES = 64 << 20;
 
   /**

@@ -20,7 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a shard's log, and full copies of its files, to members that are catching up. Only one copy exists at a time, so a new request replaces the previous copy. An unused copy is deleted, because its hard links keep the disk space of expired data in use. Thread-safe.
+ * Serves a shard's log, and full copies of its files, to members that are catching up. Only one
+ * copy exists at a time, so a new request replaces the previous copy. An unused copy is deleted,
+ * because its hard links keep the disk space of expired data in use. Thread-safe.
  */
 final class CatchUpSource {
 
@@ -43,13 +45,15 @@ final class CatchUpSource {
   private volatile long usedNanos;
 
   /**
- * Whether the folder may contain a copy. Initially true, because an earlier process may have left a copy behind.
- */
+   * Whether the folder may contain a copy. Initially true, because an earlier process may have left
+   * a copy behind.
+   */
   private volatile boolean exists = true;
 
   /**
- * Creates a source that makes its copies in the folder. The folder must be in the store's file system, because a copy consists of hard links.
- */
+   * Creates a source that makes its copies in the folder. The folder must be in the store's file
+   * system, because a copy consists of hard links.
+   */
   CatchUpSource(Path folder, TimeSource clock) {
     this.folder = folder;
     this.clock = clock;
@@ -62,14 +66,11 @@ final class CatchUpSource {
    */
   byte[] read(ReplicaStore store, MemberCall.ReadLog call) {
     long first = store.first();
-    ByteBuffer chunk =
-        LogChunkCodec.encode(
-            call.from() < first
-                ? new LogChunk(0, 0, first, first, List.of())
-                : store.read(call.from(), Math.clamp(call.bytes(), 1, MAX_RESPONSE_BYTES)));
-    byte[] bytes = new byte[chunk.remaining()];
-    chunk.get(bytes);
-    return bytes;
+    LogChunk chunk =
+        call.from() < first
+            ? new LogChunk(0, 0, first, first, List.of())
+            : store.read(call.from(), Math.clamp(call.bytes(), 1, MAX_RESPONSE_BYTES));
+    return LogChunkCodec.encode(chunk).array();
   }
 
   /** Creates a copy of the store's files. */

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the configured members with the member list that was committed through Raft, which takes precedence. Thread-safe.
+ * Compares the configured members with the member list that was committed through Raft, which takes
+ * precedence. Thread-safe.
  */
 final class ConfiguredMembers {
 
@@ -52,8 +53,9 @@ final class ConfiguredMembers {
   }
 
   /**
- * Logs a warning if the configured members differ from the committed member list. Each version of the list is compared only once.
- */
+   * Logs a warning if the configured members differ from the committed member list. Each version of
+   * the list is compared only once.
+   */
   synchronized void compare() {
     MemberList.VersionedList now = list.current();
     if (now.version() == comparedVersion) {

@@ -8,12 +8,13 @@ import io.escrowmq.storage.raft.library.MemberTimers;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 
 /**
- * Adapts this member's election timeout. The timeout never drops below the configured value, because the leader's lease relies on that minimum. A member whose own thread wakes up late cannot distinguish a failed
- * leader from a busy machine, so it waits longer, both for a leader and for its majority. Without a
- * leader, the next election starts soon; but the longer connected members fail to elect one, the
- * wider the random delay becomes, so that split votes do not repeat forever. A member with a full
- * or slow disk lets other members start elections first. Used only by the member's maintenance
- * thread.
+ * Adapts this member's election timeout. The timeout never drops below the configured value,
+ * because the leader's lease relies on that minimum. A member whose own thread wakes up late cannot
+ * distinguish a failed leader from a busy machine, so it waits longer, both for a leader and for
+ * its majority. Without a leader, the next election starts soon; but the longer connected members
+ * fail to elect one, the wider the random delay becomes, so that split votes do not repeat forever.
+ * A member with a full or slow disk lets other members start elections first. Used only by the
+ * member's maintenance thread.
  */
 final class ElectionTimeoutTuner {
 
@@ -28,13 +29,16 @@ final class ElectionTimeoutTuner {
   private static final int HEARTBEATS = 5;
 
   /**
- * The election timeout is extended by this multiple of the scheduling delay that this member observes, because a request and its response pass through several threads that may each be late.
- */
+   * The election timeout is extended by this multiple of the scheduling delay that this member
+   * observes, because a request and its response pass through several threads that may each be
+   * late.
+   */
   private static final int DELAYS = 4;
 
   /**
- * The factor by which the recorded scheduling delays shrink in each maintenance round. A tenth is left after ten seconds.
- */
+   * The factor by which the recorded scheduling delays shrink in each maintenance round. A tenth is
+   * left after ten seconds.
+   */
   private static final double DECAY = 0.97;
 
   private final LeaderStickyNode node;
@@ -44,9 +48,9 @@ final class ElectionTimeoutTuner {
   private double longestDelayMs;
 
   /**
- * The second-longest recent scheduling delay, which determines the timeout. A single long delay indicates a pause of this process rather than
- * general slowness.
- */
+   * The second-longest recent scheduling delay, which determines the timeout. A single long delay
+   * indicates a pause of this process rather than general slowness.
+   */
   private double delayMs;
 
   ElectionTimeoutTuner(LeaderStickyNode node, NodeOptions options, SyncLatencyTracker syncs) {

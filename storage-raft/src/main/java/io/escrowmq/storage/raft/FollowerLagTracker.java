@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the lag of the other members in the shards that this member leads. As with Kafka's in-sync replicas, a follower whose log has reached the end that the leader's log had at the previous heartbeat counts as caught up as of that heartbeat. Thread-safe.
+ * Tracks the lag of the other members in the shards that this member leads. As with Kafka's in-sync
+ * replicas, a follower whose log has reached the end that the leader's log had at the previous
+ * heartbeat counts as caught up as of that heartbeat. Thread-safe.
  */
 final class FollowerLagTracker {
 
@@ -62,17 +64,17 @@ final class FollowerLagTracker {
 
   void onHeartbeat(MemberState other) {
     long now = clock.nanos();
-    for (MemberState.ShardStatus part : other.shards()) {
-      if (part.shard() >= 0 && part.shard() < groups.size()) {
-        ShardGroup group = groups.get(part.shard());
+    for (MemberState.ShardStatus status : other.shards()) {
+      if (status.shard() >= 0 && status.shard() < groups.size()) {
+        ShardGroup group = groups.get(status.shard());
         group
             .proposer()
             .ifPresent(leading ->
                 progressByFollower.compute(
-                    new Key(part.shard(), other.member()),
+                    new Key(status.shard(), other.member()),
                     (_, last) ->
                         progressInEpoch(last, leading.epoch(), now)
-                            .next(part.end(), group.end(), now)));
+                            .next(status.end(), group.end(), now)));
       }
     }
   }

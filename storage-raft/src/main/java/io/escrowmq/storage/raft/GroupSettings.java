@@ -32,18 +32,22 @@ record GroupSettings(
   }
 
   /**
- * The election timeout, and when a checkpoint is due: after {@code checkpointBytes} of committed log, or after {@code checkpointInterval} if anything was committed.
- */
+   * The election timeout, and when a checkpoint is due: after {@code checkpointBytes} of committed
+   * log, or after {@code checkpointInterval} if anything was committed.
+   */
   record Timing(Duration election, long checkpointBytes, Duration checkpointInterval) {}
 
   /**
- * Determines how much Raft log a witness keeps: everything after {@code minStoreEnd}, up to {@code maxBytes}. {@code minStoreEnd} returns the smallest log end among the members with a store, or {@link #NOT_REPORTED} if one of them has never reported its end.
- */
+   * Determines how much Raft log a witness keeps: everything after {@code minStoreEnd}, up to
+   * {@code maxBytes}. {@code minStoreEnd} returns the smallest log end among the members with a
+   * store, or {@link #NOT_REPORTED} if one of them has never reported its end.
+   */
   record WitnessRetention(long maxBytes, LongSupplier minStoreEnd) {
 
     /**
- * The log end of a member that has never sent a heartbeat, and may therefore lack the entire log.
- */
+     * The log end of a member that has never sent a heartbeat, and may therefore lack the entire
+     * log.
+     */
     static final long NOT_REPORTED = -1;
   }
 

@@ -52,8 +52,9 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
   }
 
   /**
- * Whether the leadership can return from the other member to this member without moving again soon: this member has accepted messages for a while, and its syncs are not much slower.
- */
+   * Whether the leadership can return from the other member to this member without moving again
+   * soon: this member has accepted messages for a while, and its syncs are not much slower.
+   */
   boolean isSteadilyAsGoodAs(LeaderFitness other) {
     return acceptsMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
   }

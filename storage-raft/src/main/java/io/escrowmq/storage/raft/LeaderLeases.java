@@ -31,10 +31,10 @@ final class LeaderLeases implements ShardLeases {
   private record HeldLease(ShardLease lease, String address, boolean released) {}
 
   /**
- * Creates the leases. Acquiring or renewing a lease waits up to {@code majorityTimeout} for a majority to confirm the leadership. {@code successor} selects the
- * next leader of a released shard, or returns empty for the member with the longest log. {@code
- * onChange} must not block.
- */
+   * Creates the leases. Acquiring or renewing a lease waits up to {@code majorityTimeout} for a
+   * majority to confirm the leadership. {@code successor} selects the next leader of a released
+   * shard, or returns empty for the member with the longest log. {@code onChange} must not block.
+   */
   LeaderLeases(
       List<ShardGroup> groups,
       Duration majorityTimeout,
@@ -55,11 +55,11 @@ final class LeaderLeases implements ShardLeases {
       states.add(new ShardState(shard, "", 0, "", false));
     }
     for (MemberState member : members.get()) {
-      for (MemberState.ShardStatus part : member.shards()) {
-        int shard = part.shard();
-        if (shard < states.size() && part.epoch() > states.get(shard).epoch()) {
+      for (MemberState.ShardStatus status : member.shards()) {
+        int shard = status.shard();
+        if (shard < states.size() && status.epoch() > states.get(shard).epoch()) {
           String server = member.server().name();
-          states.set(shard, new ShardState(shard, server, part.epoch(), part.address(), true));
+          states.set(shard, new ShardState(shard, server, status.epoch(), status.address(), true));
         }
       }
     }
@@ -68,9 +68,9 @@ final class LeaderLeases implements ShardLeases {
   }
 
   /**
- * Reports a shard as unowned if this server leads it in a later epoch than the reported owner. Otherwise a failed server's
- * last report would stay in effect until it expires.
- */
+   * Reports a shard as unowned if this server leads it in a later epoch than the reported owner.
+   * Otherwise a failed server's last report would stay in effect until it expires.
+   */
   private ShardState discardIfStale(ShardState state) {
     boolean since =
         groups
@@ -126,8 +126,9 @@ final class LeaderLeases implements ShardLeases {
   }
 
   /**
- * Releases the lease and transfers the Raft leadership. The next lease needs a new epoch, which only an election creates.
- */
+   * Releases the lease and transfers the Raft leadership. The next lease needs a new epoch, which
+   * only an election creates.
+   */
   @Override
   public void release(ShardLease lease) {
     HeldLease before = heldLeases.get(lease.shard());

@@ -128,8 +128,9 @@ final class LeaderProposer implements LogConsensus {
   }
 
   /**
- * Whether at least two voters have a store. This is false just after this member has bootstrapped the group alone from existing data, and also if the only other voter is a witness.
- */
+   * Whether at least two voters have a store. This is false just after this member has bootstrapped
+   * the group alone from existing data, and also if the only other voter is a witness.
+   */
   private boolean isReplicated() {
     try {
       List<Endpoint> stores = members.stores();
@@ -208,8 +209,10 @@ final class LeaderProposer implements LogConsensus {
     }
 
     /**
- * Completes the proposal. Only EBUSY proves that JRaft never queued the entry. EPERM is ambiguous: JRaft also returns it for an entry that was queued before the leader stepped down, and that may still be committed.
- */
+     * Completes the proposal. Only EBUSY proves that JRaft never queued the entry. EPERM is
+     * ambiguous: JRaft also returns it for an entry that was queued before the leader stepped down,
+     * and that may still be committed.
+     */
     @Override
     public void run(Status status) {
       if (status.isOk()) {

@@ -38,7 +38,7 @@ final class LogChunkCodec {
 
   private LogChunkCodec() {}
 
-  /** Encodes the chunk into a new buffer, from position 0 to its limit. */
+  /** Encodes the chunk into a new heap buffer of exactly the encoded size. */
   static ByteBuffer encode(LogChunk chunk) {
     int size = HEADER_BYTES;
     for (Step step : chunk.steps()) {

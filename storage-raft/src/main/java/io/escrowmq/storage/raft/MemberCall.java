@@ -13,13 +13,16 @@ sealed interface MemberCall {
   record Heartbeat(MemberState state) implements MemberCall {}
 
   /**
- * Asks whether the member has or ever had Raft entries of a shard, which decides whether the group may be bootstrapped. The response is a {@link History}.
- */
+   * Asks whether the member has or ever had Raft entries of a shard, which decides whether the
+   * group may be bootstrapped. The response is a {@link History}.
+   */
   record GetHistory(int shard) implements MemberCall {}
 
   /**
- * Asks the leader to admit a caller that is new or has lost its data. With {@code empty}, the caller has no data yet, and the leader first removes it from the voters. Without {@code empty}, the caller is ready to replicate, and the leader adds it as a voter.
- */
+   * Asks the leader to admit a caller that is new or has lost its data. With {@code empty}, the
+   * caller has no data yet, and the leader first removes it from the voters. Without {@code empty},
+   * the caller is ready to replicate, and the leader adds it as a voter.
+   */
   record Join(int shard, String peer, boolean empty) implements MemberCall {}
 
   /**

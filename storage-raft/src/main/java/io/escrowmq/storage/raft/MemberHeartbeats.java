@@ -190,15 +190,15 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   /**
- * Returns the smallest reported log end among the members with a store, reachable or not, or {@link
- * GroupSettings.WitnessRetention#NOT_REPORTED} if one is unknown.
- */
+   * Returns the smallest reported log end among the members with a store, reachable or not, or
+   * {@link GroupSettings.WitnessRetention#NOT_REPORTED} if one is unknown.
+   */
   long minStoreEnd(int shard) {
     return list.stores().stream()
         .mapToLong(store ->
             Optional.ofNullable(lastHeartbeats.get(store.toString())).stream()
                 .flatMap(last -> last.state().shards().stream())
-                .filter(part -> part.shard() == shard)
+                .filter(status -> status.shard() == shard)
                 .mapToLong(MemberState.ShardStatus::end)
                 .findFirst()
                 .orElse(GroupSettings.WitnessRetention.NOT_REPORTED))
@@ -223,8 +223,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   /**
- * Records another member's state. A member whose version cannot read the cluster's log format is treated as unreachable.
- */
+   * Records another member's state. A member whose version cannot read the cluster's log format is
+   * treated as unreachable.
+   */
   void recordState(MemberState other) {
     if (!list.format().accept(other.member(), other.format())) {
       lastHeartbeats.remove(other.member());
@@ -251,8 +252,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   /**
- * Upgrades the cluster's log format if all members have reported that they support the newer format.
- */
+   * Upgrades the cluster's log format if all members have reported that they support the newer
+   * format.
+   */
   private void advanceFormat() {
     if (list.format().own().written() < ClusterFormat.NEWEST) {
       ReplicaReport report = ReplicaReport.of(list, states());

@@ -21,8 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The members that replicate the store, in the order in which they are preferred leaders of shards.
- * The configured list applies until a change is committed in shard 0's log. Heartbeats also carry the newest list, for members that lack that log entry. They also tell which member is the witness (a voter without a store), because that is configured only on the witness itself. The list and the witness are persisted in files.
- * Thread-safe.
+ * The configured list applies until a change is committed in shard 0's log. Heartbeats also carry
+ * the newest list, for members that lack that log entry. They also tell which member is the witness
+ * (a voter without a store), because that is configured only on the witness itself. The list and
+ * the witness are persisted in files. Thread-safe.
  */
 final class MemberList {
 
@@ -81,8 +83,8 @@ final class MemberList {
   record VersionedList(long version, List<Endpoint> members, List<Endpoint> standbys) {
 
     /**
- * The placeholder for a member of an earlier release, whose heartbeats contain no member list.
- */
+     * The placeholder for a member of an earlier release, whose heartbeats contain no member list.
+     */
     static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;

@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The state that a member sends to the other members in its heartbeats. The server's name is empty while the server is starting or stopping, and {@code ledShards} is empty for members of a release that
- * does not report it.
+ * The state that a member sends to the other members in its heartbeats. The server's name is empty
+ * while the server is starting or stopping, and {@code ledShards} is empty for members of a release
+ * that does not report it.
  */
 record MemberState(
     String member,
@@ -58,12 +59,13 @@ record MemberState(
     /** The complete store. */
     STORE(0),
     /**
- * The member is a witness, and its Raft log covers everything that a lagging member still needs.
- */
+     * The member is a witness, and its Raft log covers everything that a lagging member still
+     * needs.
+     */
     LOG(1),
     /**
- * The member is a witness, and has already dropped Raft log that a lagging member still needs.
- */
+     * The member is a witness, and has already dropped Raft log that a lagging member still needs.
+     */
     LOG_WITH_GAP(2);
 
     private final byte code;

@@ -188,18 +188,18 @@ final class MemberStore implements AutoCloseable {
 
   /** Writes the files of a store into an empty folder. */
   @FunctionalInterface
-  interface Filler {
-    void fill(Path folder) throws IOException;
+  interface StoreFileWriter {
+    void writeInto(Path folder) throws IOException;
   }
 
   /**
-   * Replaces this store with other files and opens them. The store is unchanged if the filler
+   * Replaces this store with other files and opens them. The store is unchanged if the writer
    * fails.
    */
-  void replace(Filler filler) throws IOException {
+  void replace(StoreFileWriter writer) throws IOException {
     Path incoming = incoming(settings);
     FolderTree.delete(incoming);
-    filler.fill(incoming);
+    writer.writeInto(incoming);
     Path directory = settings.store().directory();
     changeLock.lock();
     try {

@@ -25,8 +25,8 @@ import io.escrowmq.storage.raft.library.MemberChannelHandlers;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberTls;
 import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -71,12 +71,13 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /**
- * Creates a transport that can send requests immediately, and serves requests after {@link #listen}. {@code authentication} is empty only in tests.
- */
+   * Creates a transport that can send requests immediately, and serves requests after {@link
+   * #listen}. {@code authentication} is empty only in tests.
+   */
   MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
     this.self = self;
     this.authentication = authentication.map(MemberAuthentication.class::cast);
-    boolean _ = JvmSignalGuard.keep();
+    boolean _ = JvmSignalGuard.preserveHandler();
     ProtobufMsgFactory.load();
     this.requestExecutor = Executors.newVirtualThreadPerTaskExecutor();
     this.client = newClient(nodeOptions());
@@ -239,10 +240,7 @@ final class MemberTransport implements AutoCloseable {
     }
 
     private static CallMessage framed(byte status, byte[] body) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream(body.length + 1);
-      out.write(status);
-      out.writeBytes(body);
-      return new CallMessage(out.toByteArray());
+      return new CallMessage(ByteBuffer.allocate(1 + body.length).put(status).put(body).array());
     }
 
     @Override

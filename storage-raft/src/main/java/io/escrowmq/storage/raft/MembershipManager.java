@@ -33,8 +33,9 @@ final class MembershipManager implements StoreMembers {
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
 
   /**
- * A member that lags by more than this does not count towards the majority that must remain after a removal. Some lag is tolerated, because a busy machine often falls behind briefly.
- */
+   * A member that lags by more than this does not count towards the majority that must remain after
+   * a removal. Some lag is tolerated, because a busy machine often falls behind briefly.
+   */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
   private static final int MAX_STANDBYS = 4;
@@ -46,11 +47,11 @@ final class MembershipManager implements StoreMembers {
   private final Path directory;
 
   /**
- * Creates the manager.
- * 
- * @param states returns the last heartbeat of each member, with this member's own state first
- * @param directory the directory of this member's replicas
- */
+   * Creates the manager.
+   *
+   * @param states returns the last heartbeat of each member, with this member's own state first
+   * @param directory the directory of this member's replicas
+   */
   MembershipManager(
       MemberList list,
       List<ShardGroup> groups,
@@ -350,9 +351,7 @@ final class MembershipManager implements StoreMembers {
         cause);
   }
 
-  /**
- * Queries other servers directly, to validate a membership change.
- */
+  /** Queries other servers directly, to validate a membership change. */
   private record Probe(MemberTransport transport, int shards) {
 
     Endpoint self() {

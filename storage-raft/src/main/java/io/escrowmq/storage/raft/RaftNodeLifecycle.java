@@ -63,17 +63,18 @@ final class RaftNodeLifecycle {
   }
 
   /**
- * Starts the node from the contents of its directory. Blocks. If the directory is empty, {@code founders} are the initial voters; they are empty for a member that joins an existing group. A node that fails
- * to start is shut down.
- */
+   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the
+   * group consists of the initial voters. That configuration is empty for a member that joins an
+   * existing group. A node that fails to start is shut down.
+   */
   static void start(
       Node node,
       NodeOptions options,
-      Configuration founders,
+      Configuration initialVoters,
       StateMachine machine,
       Supplier<@Nullable Throwable> failure)
       throws IOException {
-    options.setInitialConf(founders);
+    options.setInitialConf(initialVoters);
     options.setFsm(machine);
     if (!node.init(options)) {
       shutDown(node);

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed settings of the Raft engine, which the {@link StorageOption} constants document, and the options that are passed on to each member's commitlog.
+ * The parsed settings of the Raft engine, which the {@link StorageOption} constants document, and
+ * the options that are passed on to each member's commitlog.
  */
 record RaftOptions(
     List<Endpoint> members,
@@ -106,8 +107,9 @@ record RaftOptions(
   private static final String SPARE_BYTES = "spare-bytes";
 
   /**
- * All options, in the order of the reference page, with the options of the members' commitlogs last.
- */
+   * All options, in the order of the reference page, with the options of the members' commitlogs
+   * last.
+   */
   static final List<StorageOption> ALL =
       Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream())
           .filter(option -> !option.key().equals(SPARE_BYTES))

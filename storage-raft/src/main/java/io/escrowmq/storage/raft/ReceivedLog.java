@@ -14,7 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads the Raft log of a stopped member, which contains all entries that the member has synced, committed or not.
+ * Reads the Raft log of a stopped member, which contains all entries that the member has synced,
+ * committed or not.
  */
 record ReceivedLog(Path directory) {
 

@@ -77,8 +77,8 @@ record ReplicaReport(
     return states.values().stream()
         .flatMap(state ->
             state.shards().stream()
-                .filter(part -> part.shard() == shard && !part.fitness().acceptsMessages())
-                .map(part -> Map.entry(state.member(), part.fitness().refusalReason())))
+                .filter(status -> status.shard() == shard && !status.fitness().acceptsMessages())
+                .map(status -> Map.entry(state.member(), status.fitness().refusalReason())))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 

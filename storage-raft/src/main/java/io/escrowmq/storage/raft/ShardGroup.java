@@ -47,8 +47,10 @@ final class ShardGroup implements AutoCloseable {
   private volatile boolean closing;
 
   /**
- * The member's lifecycle state. {@code filling} is set while the member is starting and may be fetching its store from another member, {@code open} while it runs, and neither while it is closed.
- */
+   * The member's lifecycle state. {@code filling} is set while the member is starting and may be
+   * fetching its store from another member, {@code open} while it runs, and neither while it is
+   * closed.
+   */
   private record Phase(@Nullable OpenMember open, @Nullable MemberStore filling) {
     private static final Phase CLOSED = new Phase(null, null);
   }
@@ -285,8 +287,9 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
- * Bootstraps the group from a store that an operator has placed in this member's directory. Waits until the other members are running and empty, or until this member is closed.
- */
+   * Bootstraps the group from a store that an operator has placed in this member's directory. Waits
+   * until the other members are running and empty, or until this member is closed.
+   */
   private void bootstrapFromData() throws IOException {
     StoreBootstrapper store =
         new StoreBootstrapper(new PeerDataClient(settings, transport, () -> closing, clock));
@@ -323,8 +326,11 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
- * Waits for one election timeout before a restarted member takes part in elections. A leader's lease assumes that a follower votes for no other candidate within that time after it answered a heartbeat. This member may have answered one just before it was closed, and has no record of that.
- */
+   * Waits for one election timeout before a restarted member takes part in elections. A leader's
+   * lease assumes that a follower votes for no other candidate within that time after it answered a
+   * heartbeat. This member may have answered one just before it was closed, and has no record of
+   * that.
+   */
   private void awaitOldLeaseExpiry(long began) {
     if (settings.members().size() > 1) {
       long wait = settings.timing().election().toNanos();

@@ -61,7 +61,7 @@ final class ShardMember implements OpenMember {
    */
   static ShardMember open(
       GroupSettings settings,
-      Configuration founders,
+      Configuration initialVoters,
       MemberStore store,
       MemberTransport transport,
       MemberContext memberContext)
@@ -80,16 +80,16 @@ final class ShardMember implements OpenMember {
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     ShardMember member =
         new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
-    RaftNodeLifecycle.start(node, options, founders, machine, machine::failure);
+    RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return member;
   }
 
   /**
- * The environment of an open member.
- * 
- * @param clock a real clock, because other members rely on how long this member waits
- * @param wakeUp wakes the thread of the {@link ShardGroup}
- */
+   * The environment of an open member.
+   *
+   * @param clock a real clock, because other members rely on how long this member waits
+   * @param wakeUp wakes the thread of the {@link ShardGroup}
+   */
   record MemberContext(TimeSource clock, Runnable wakeUp) {}
 
   ReplicaStore store() {
@@ -179,9 +179,7 @@ final class ShardMember implements OpenMember {
     }
   }
 
-  /**
- * Steps down and forces a new election, even if no other member can take over the leadership.
- */
+  /** Steps down and forces a new election, even if no other member can take over the leadership. */
   private void startNewEpoch() {
     long epoch = machine.lastLeaderEpoch() + 1;
     if (node.isLeader(false)) {
@@ -191,8 +189,10 @@ final class ShardMember implements OpenMember {
   }
 
   /**
- * Forces the local node to step down, for which JRaft has no method. Sends the node a vote request from a candidate with an empty log: the node denies the vote, but becomes a follower if the request's epoch is newer than its own. Returns the node's resulting epoch.
- */
+   * Forces the local node to step down, for which JRaft has no method. Sends the node a vote
+   * request from a candidate with an empty log: the node denies the vote, but becomes a follower if
+   * the request's epoch is newer than its own. Returns the node's resulting epoch.
+   */
   private long injectVoteRequest(long epoch) {
     String self = node.getNodeId().getPeerId().toString();
     return node instanceof RaftServerService service

@@ -25,8 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a Raft group from an existing store (of a single server, or from a backup) that was placed in a member's directory before its first start. The member bootstraps the group alone, with the store as its first snapshot. The other
- * members must be running and empty, and join like members that lost their disks.
+ * Starts a Raft group from an existing store (of a single server, or from a backup) that was placed
+ * in a member's directory before its first start. The member bootstraps the group alone, with the
+ * store as its first snapshot. The other members must be running and empty, and join like members
+ * that lost their disks.
  */
 record StoreBootstrapper(PeerDataClient others) {
 
@@ -43,8 +45,9 @@ record StoreBootstrapper(PeerDataClient others) {
   private static final long FIRST_TERM = 1;
 
   /**
- * The entry that the existing store counts as having applied. Its epoch is 0, so that every real leader has a higher epoch.
- */
+   * The entry that the existing store counts as having applied. Its epoch is 0, so that every real
+   * leader has a higher epoch.
+   */
   private static final EntryId FIRST_ENTRY = new EntryId(0, FIRST_INDEX);
 
   /**

@@ -141,7 +141,7 @@ final class SuccessorSelector {
         .filter(member -> !member.equals(self))
         .flatMap(member ->
             eligibleStatus(group, member, steady)
-                .map(part -> new Candidate(member, part.fitness()))
+                .map(status -> new Candidate(member, status.fitness()))
                 .stream())
         .sorted(Comparator.comparingInt(candidate -> candidate.fitness().rank()));
   }
@@ -159,8 +159,8 @@ final class SuccessorSelector {
         .filter(state -> state.server().takesShards())
         .flatMap(state ->
             state.shards().stream()
-                .filter(part -> part.shard() == group.settings().shard())
+                .filter(status -> status.shard() == group.settings().shard())
                 .findFirst())
-        .filter(part -> part.end() > 0 && part.end() >= end - MAX_LAG_BYTES);
+        .filter(status -> status.end() > 0 && status.end() >= end - MAX_LAG_BYTES);
   }
 }

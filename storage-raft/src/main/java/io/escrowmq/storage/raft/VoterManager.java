@@ -41,9 +41,7 @@ final class VoterManager {
   /** The voter whose removal has begun and has not been committed. */
   private volatile Optional<PeerId> leaving = Optional.empty();
 
-  /**
- * The leader's response to a {@link MemberCall.Join} request.
- */
+  /** The leader's response to a {@link MemberCall.Join} request. */
   enum JoinResponse {
     /** The caller is not a voter. It may ask to become one when it has the log. */
     NO_VOTE(0),

@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A witness: a voting member that keeps only the Raft log and has no store. With a witness, a group of two servers with stores still has a majority when one of them is lost. Acknowledged data may exist only in the witness's log and in one store, so the
- * witness retains any log that a store lacks, and it can win an election. As leader, it brings a
- * store up to date and transfers the leadership.
+ * A witness: a voting member that keeps only the Raft log and has no store. With a witness, a group
+ * of two servers with stores still has a majority when one of them is lost. Acknowledged data may
+ * exist only in the witness's log and in one store, so the witness retains any log that a store
+ * lacks, and it can win an election. As leader, it brings a store up to date and transfers the
+ * leadership.
  */
 final class WitnessMember implements OpenMember {
 
@@ -31,8 +33,9 @@ final class WitnessMember implements OpenMember {
   private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 64 << 20;
 
   /**
- * How long a member must appear to lack log that the witness has dropped before a warning is given. The delay is needed because a member reports a log end of 0 while it opens its store.
- */
+   * How long a member must appear to lack log that the witness has dropped before a warning is
+   * given. The delay is needed because a member reports a log end of 0 while it opens its store.
+   */
   private static final Duration GAP_GRACE_PERIOD = Duration.ofSeconds(10);
 
   private final GroupSettings settings;
@@ -45,9 +48,7 @@ final class WitnessMember implements OpenMember {
   private volatile boolean snapshotting;
   private long snapshotNanos;
 
-  /**
- * The last time at which every store had reached the start of this witness's log.
- */
+  /** The last time at which every store had reached the start of this witness's log. */
   private long lastCompleteNanos;
 
   private WitnessMember(
@@ -70,7 +71,7 @@ final class WitnessMember implements OpenMember {
   /** Opens the witness with its existing log. Blocks. */
   static WitnessMember open(
       GroupSettings settings,
-      Configuration founders,
+      Configuration initialVoters,
       MemberTransport transport,
       ShardMember.MemberContext memberContext)
       throws IOException {
@@ -82,7 +83,7 @@ final class WitnessMember implements OpenMember {
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
-    RaftNodeLifecycle.start(node, options, founders, machine, machine::failure);
+    RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return new WitnessMember(settings, node, machine, electionTuner, memberContext.clock());
   }
 

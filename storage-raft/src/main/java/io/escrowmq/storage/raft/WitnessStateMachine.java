@@ -56,9 +56,9 @@ final class WitnessStateMachine extends MemberStateMachine {
   }
 
   /**
- * Whether a member with a store still needs log that this witness has already dropped. The value is saved with each snapshot and
- * survives a restart.
- */
+   * Whether a member with a store still needs log that this witness has already dropped. The value
+   * is saved with each snapshot and survives a restart.
+   */
   boolean hasGap() {
     return gap;
   }

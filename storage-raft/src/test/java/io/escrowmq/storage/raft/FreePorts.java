@@ -8,9 +8,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Finds free ports in advance, because members must know each other's ports before they listen.
- */
+/** Finds free ports in advance, because members must know each other's ports before they listen. */
 final class FreePorts {
 
   private FreePorts() {}

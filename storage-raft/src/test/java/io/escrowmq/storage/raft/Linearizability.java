@@ -10,28 +10,27 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks whether a history of calls to one register is linearizable: whether each call can have taken effect atomically between its start and its end. Uses the search of Wing and Gong, with memoization.
+ * Checks whether a history of calls to one register is linearizable: whether each call can have
+ * taken effect atomically between its start and its end. Uses the search of Wing and Gong, with
+ * memoization.
  */
 final class Linearizability {
 
   private Linearizability() {}
 
   /**
- * A call to the register, with the state that it expected and the state that it left.
- * 
- * @param ended {@link #UNKNOWN} for a change without a response, which may or may not have taken effect
- * @param found false if the register was in any other state; then nothing was changed
- */
+   * A call to the register, with the state that it expected and the state that it left.
+   *
+   * @param ended {@link #UNKNOWN} for a change without a response, which may or may not have taken
+   *     effect
+   * @param found false if the register was in any other state; then nothing was changed
+   */
   record Call(long began, long ended, boolean found, String state, String next) {
 
-    /**
- * The end time of a call without a response, which is later than any other time.
- */
+    /** The end time of a call without a response, which is later than any other time. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
-    /**
- * Returns a read with the given result.
- */
+    /** Returns a read with the given result. */
     static Call read(long began, long ended, String state) {
       return new Call(began, ended, true, state, state);
     }
@@ -55,9 +54,7 @@ final class Linearizability {
     }
   }
 
-  /**
- * A state of the search: the calls that have taken effect, and the resulting register value.
- */
+  /** A state of the search: the calls that have taken effect, and the resulting register value. */
   private record Moment(BitSet happened, String state) {
 
     Moment after(int number, Call call) {
@@ -67,9 +64,7 @@ final class Linearizability {
     }
   }
 
-  /**
- * Whether some order of the calls explains all of their results.
- */
+  /** Whether some order of the calls explains all of their results. */
   static boolean isGiven(String first, List<Call> history) {
     List<Call> calls = history.stream().sorted(Comparator.comparingLong(Call::began)).toList();
     Set<Moment> seen = new HashSet<>();
@@ -100,8 +95,8 @@ final class Linearizability {
   }
 
   /**
- * Returns the calls that may take effect next: those that began before any remaining call ended.
- */
+   * Returns the calls that may take effect next: those that began before any remaining call ended.
+   */
   private static List<Integer> next(List<Call> calls, BitSet happened) {
     List<Integer> next = new ArrayList<>();
     long end = Call.UNKNOWN;

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that the checker accepts linearizable histories, and rejects all others.
- */
+/** Verifies that the checker accepts linearizable histories, and rejects all others. */
 final class LinearizabilityTest {
 
   @Test
@@ -71,8 +69,8 @@ final class LinearizabilityTest {
   }
 
   /**
- * Checks a long history of a correct register, and then of a register that loses a single change.
- */
+   * Checks a long history of a correct register, and then of a register that loses a single change.
+   */
   @Test
   void oneLostChangeAmongThousandsIsFound() {
     Random random = new Random(Seeds.seed("LinearizabilityTest"));

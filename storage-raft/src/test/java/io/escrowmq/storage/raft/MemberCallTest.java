@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies the encoding and decoding of requests between members.
- */
+/** Verifies the encoding and decoding of requests between members. */
 final class MemberCallTest {
 
   static List<MemberCall> calls() {
@@ -74,9 +72,7 @@ final class MemberCallTest {
     }
   }
 
-  /**
- * Servers of two versions exchange heartbeats during a rolling upgrade.
- */
+  /** Servers of two versions exchange heartbeats during a rolling upgrade. */
   @Test
   void aGreetingOfTheFirstVersionSaysNothingOfFollowers() throws IOException {
     MemberCall call = calls().getFirst();
@@ -231,9 +227,7 @@ final class MemberCallTest {
         new CopyList(1, Map.of()), new CopyList(2, Map.of("log/1", 1L << 35, "views/CURRENT", 9L)));
   }
 
-  /**
- * Arbitrary bytes must either decode to a request or be rejected.
- */
+  /** Arbitrary bytes must either decode to a request or be rejected. */
   @FuzzTest(maxDuration = "60s")
   void call(byte[] bytes) {
     try {

@@ -17,9 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies which peers a member without certificates accepts.
- */
+/** Verifies which peers a member without certificates accepts. */
 final class MemberSecretTest {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -37,9 +35,7 @@ final class MemberSecretTest {
     return folderOf(member).resolve("member.secret");
   }
 
-  /**
- * Opens a member of a group with the given addresses.
- */
+  /** Opens a member of a group with the given addresses. */
   private MemberTransport open(int member, Integer... others) throws IOException {
     return listening(
         member,
@@ -60,9 +56,7 @@ final class MemberSecretTest {
     return transport;
   }
 
-  /**
- * Opens a member without authentication, like one of an earlier release.
- */
+  /** Opens a member without authentication, like one of an earlier release. */
   private MemberTransport earlier(int member) {
     return listening(member, Optional.empty());
   }

@@ -27,9 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies which peers a member's port accepts, and how it handles unknown requests.
- */
+/** Verifies which peers a member's port accepts, and how it handles unknown requests. */
 final class MemberTransportTest {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -124,9 +122,7 @@ final class MemberTransportTest {
     }
   }
 
-  /**
- * An object that the transport must never deserialize.
- */
+  /** An object that the transport must never deserialize. */
   static final class Foreign implements Serializable {
     private static final long serialVersionUID = 1L;
     static final AtomicInteger MADE = new AtomicInteger();

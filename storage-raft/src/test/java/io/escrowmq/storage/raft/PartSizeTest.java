@@ -9,15 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Verifies that the parts of a transfer stay small enough for the request timeout of 10 s.
- */
+/** Verifies that the parts of a transfer stay small enough for the request timeout of 10 s. */
 final class PartSizeTest {
   private final PeerDataClient.PartSize size = new PeerDataClient.PartSize();
 
-  /**
- * Returns how long the slowest of twenty parts took.
- */
+  /** Returns how long the slowest of twenty parts took. */
   private Duration fetchAt(long bytesPerSecond) {
     Duration longest = Duration.ZERO;
     for (int part = 0; part < 20; part++) {

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies the configuration conflicts that a server detects before it joins the group.
- */
+/** Verifies the configuration conflicts that a server detects before it joins the group. */
 final class PeerSettingsCheckTest {
 
   private final List<Endpoint> members = FreePorts.find(3);
@@ -71,9 +69,7 @@ final class PeerSettingsCheckTest {
         .hasMessageContaining("storage.raft.members");
   }
 
-  /**
- * A joining server lists more members than a store that started with a single member.
- */
+  /** A joining server lists more members than a store that started with a single member. */
   @Test
   void aServerMayKnowMoreMembersThanTheOneThatItIsToJoin() {
     answer = state(other, List.of(other), 3);

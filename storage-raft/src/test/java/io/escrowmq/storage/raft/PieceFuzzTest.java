@@ -17,8 +17,8 @@ final class PieceFuzzTest {
   }
 
   /**
- * Adds a valid magic number and checksum, so that the random bytes reach the rest of the decoder.
- */
+   * Adds a valid magic number and checksum, so that the random bytes reach the rest of the decoder.
+   */
   @FuzzTest(maxDuration = "60s")
   void body(byte[] bytes) {
     CRC32C crc = new CRC32C();

@@ -17,17 +17,13 @@ import org.junit.jupiter.api.Test;
 
 final class RaftNodeLifecycleTest {
 
-  /**
- * Must run before JRaft creates its first node in this process.
- */
+  /** Must run before JRaft creates its first node in this process. */
   @BeforeAll
   static void keepSignal() {
-    boolean _ = JvmSignalGuard.keep();
+    boolean _ = JvmSignalGuard.preserveHandler();
   }
 
-  /**
- * A node whose shutdown never finishes.
- */
+  /** A node whose shutdown never finishes. */
   private static final class EndlessNode extends NodeImpl {
 
     private final CountDownLatch lost = new CountDownLatch(1);

@@ -14,9 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies the parsing of the Raft options, and the errors for invalid ones.
- */
+/** Verifies the parsing of the Raft options, and the errors for invalid ones. */
 final class RaftOptionsTest {
 
   private static final String HERE = "127.0.0.1:9870,127.0.0.1:9871,127.0.0.1:9872";

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies the snapshot file, on which a lagging member relies to catch up.
- */
+/** Verifies the snapshot file, on which a lagging member relies to catch up. */
 final class SnapshotFileTest {
 
   private static final ReplicaCheckpoint STATE =

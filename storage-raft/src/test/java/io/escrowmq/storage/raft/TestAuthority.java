@@ -35,16 +35,12 @@ final class TestAuthority {
     return folder.resolve(member + ".key");
   }
 
-  /**
- * Returns the TLS credentials of a member with a new certificate.
- */
+  /** Returns the TLS credentials of a member with a new certificate. */
   MemberTls member(String name) throws Exception {
     return member(name, authority());
   }
 
-  /**
- * Returns the TLS credentials of a member that trusts another authority.
- */
+  /** Returns the TLS credentials of a member that trusts another authority. */
   MemberTls member(String name, Path believes) throws Exception {
     sign(name);
     return MemberTls.read(certificate(name), key(name), believes);

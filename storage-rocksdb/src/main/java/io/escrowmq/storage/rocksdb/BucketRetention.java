@@ -28,8 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops the oldest buckets, which are column families with the messages of one time range. First the minimum offsets of the queues are raised past the bucket. Then the bucket's metadata row is deleted, which is the commit point: a restart drops any bucket without that row. Holds and
- * their messages are stored outside the buckets. One run at a time.
+ * Drops the oldest buckets, which are column families with the messages of one time range. First
+ * the minimum offsets of the queues are raised past the bucket. Then the bucket's metadata row is
+ * deleted, which is the commit point: a restart drops any bucket without that row. Holds and their
+ * messages are stored outside the buckets. One run at a time.
  */
 final class BucketRetention {
 
@@ -100,8 +102,9 @@ final class BucketRetention {
   }
 
   /**
- * Returns whether a nearly full disk justifies dropping the oldest bucket before it has expired. That requires that all its messages have been consumed, and that dropping it frees space.
- */
+   * Returns whether a nearly full disk justifies dropping the oldest bucket before it has expired.
+   * That requires that all its messages have been consumed, and that dropping it frees space.
+   */
   private boolean mayDropEarly(MessageBucket oldest) {
     Map<QueueId, Long> next = new HashMap<>();
     messagesIn(oldest).forEach((queue, messages) -> next.put(queue, messages.max()));

@@ -75,9 +75,7 @@ final class BucketRoller {
     finished.remove(bucket);
   }
 
-  /**
- * Adds the statistics rows of the changed buckets to the pending RocksDB write.
- */
+  /** Adds the statistics rows of the changed buckets to the pending RocksDB write. */
   void stage(BatchBuffer out) {
     if (active != null) {
       update(active);
@@ -91,9 +89,7 @@ final class BucketRoller {
     changed.clear();
   }
 
-  /**
- * Starts flushing the buckets that receive no more messages. Called after each group commit.
- */
+  /** Starts flushing the buckets that receive no more messages. Called after each group commit. */
   void flushFinished() throws RocksDBException {
     for (MessageBucket bucket : finished) {
       database.startFlush(bucket);

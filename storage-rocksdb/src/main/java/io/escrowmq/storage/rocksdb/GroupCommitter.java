@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that evaluates batches and writes them to RocksDB with group commit. The batches that are waiting when a write ends
- * form the next group, so no timer is needed. Between groups, the thread also runs short
- * maintenance tasks.
+ * The single thread that evaluates batches and writes them to RocksDB with group commit. The
+ * batches that are waiting when a write ends form the next group, so no timer is needed. Between
+ * groups, the thread also runs short maintenance tasks.
  */
 final class GroupCommitter implements AutoCloseable {
 

@@ -2,9 +2,7 @@ package io.escrowmq.storage.rocksdb;
 
 import org.rocksdb.RocksDBException;
 
-/**
- * Receives the RocksDB write of each group commit. Confined to one thread.
- */
+/** Receives the RocksDB write of each group commit. Confined to one thread. */
 @FunctionalInterface
 interface GroupSink {
 

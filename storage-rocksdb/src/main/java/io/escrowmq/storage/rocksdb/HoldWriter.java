@@ -43,9 +43,7 @@ final class HoldWriter {
   private final Map<HoldGroup, Long> counts;
   private final Set<HoldGroup> recounted = new LinkedHashSet<>();
 
-  /**
- * The number of deletions in the hold indexes since the last {@link #resetDeletions()}.
- */
+  /** The number of deletions in the hold indexes since the last {@link #resetDeletions()}. */
   private final AtomicLong deletions = new AtomicLong();
 
   private sealed interface HoldState {
@@ -186,8 +184,8 @@ final class HoldWriter {
   }
 
   /**
- * Adds the changed hold counts to the pending RocksDB write, and clears the group's cached state.
- */
+   * Adds the changed hold counts to the pending RocksDB write, and clears the group's cached state.
+   */
   void stage() {
     int family = database.number(StoreFamily.STORE);
     for (HoldGroup group : recounted) {

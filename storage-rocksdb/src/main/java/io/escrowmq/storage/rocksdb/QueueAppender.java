@@ -24,9 +24,7 @@ final class QueueAppender {
   private final BucketRoller bucketRoller;
   private final BatchBuffer out;
 
-  /**
- * The stored state of recently used queues, least recently used first.
- */
+  /** The stored state of recently used queues, least recently used first. */
   private final LinkedHashMap<QueueId, Entry> cache = new LinkedHashMap<>(1024, 0.75f, true);
 
   private final List<Entry> changed = new ArrayList<>();
@@ -74,9 +72,7 @@ final class QueueAppender {
     return Outcome.appended(offset, position);
   }
 
-  /**
- * Sets the first offset of a queue, unless the queue already has a message or a first offset.
- */
+  /** Sets the first offset of a queue, unless the queue already has a message or a first offset. */
   Outcome begin(QueueId id, long firstOffset) {
     Entry entry = entry(id);
     if (entry.head != null) {
@@ -112,9 +108,7 @@ final class QueueAppender {
     out.delete(database.number(StoreFamily.SPANS), RocksDbKeys.span(uid, firstInBucket));
   }
 
-  /**
- * Adds the changed queue heads to the pending RocksDB write.
- */
+  /** Adds the changed queue heads to the pending RocksDB write. */
   void stage() {
     for (Entry entry : changed) {
       QueueHead head = entry.head;
@@ -139,8 +133,9 @@ final class QueueAppender {
   }
 
   /**
- * Returns the queue's head, ready for an append. If necessary, first records that the queue continues in this bucket, and starts a new range of positions (see {@link MessagePositions}).
- */
+   * Returns the queue's head, ready for an append. If necessary, first records that the queue
+   * continues in this bucket, and starts a new range of positions (see {@link MessagePositions}).
+   */
   private QueueHead prepare(Entry entry, MessageBucket bucket) {
     QueueHead head = entry.head;
     if (head == null) {

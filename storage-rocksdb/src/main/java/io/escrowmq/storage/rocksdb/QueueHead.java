@@ -35,8 +35,9 @@ record QueueHead(
   }
 
   /**
- * Returns a copy in which the next message starts a new range of positions; see {@link MessagePositions}.
- */
+   * Returns a copy in which the next message starts a new range of positions; see {@link
+   * MessagePositions}.
+   */
   QueueHead inRun(int newRun) {
     return new QueueHead(uid, min, max, newRun, max, bucket, bucketStart);
   }

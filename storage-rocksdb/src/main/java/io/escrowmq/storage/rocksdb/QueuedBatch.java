@@ -7,9 +7,10 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A queued batch, with its own copies of the messages.
- * 
+ *
  * @param hashes for each mutation the index hashes of its message; empty if it appends none
- * @param needsValidation whether the batch has a precondition or a release, which can make the store reject the batch
+ * @param needsValidation whether the batch has a precondition or a release, which can make the
+ *     store reject the batch
  * @param bytes the memory that the batch uses in the queue
  * @param sync whether the receipt waits for a sync
  */

@@ -47,9 +47,7 @@ final class RocksDbCounters {
     return ++lastRun;
   }
 
-  /**
- * Adds the row of counters to the pending RocksDB write.
- */
+  /** Adds the row of counters to the pending RocksDB write. */
   void stage(BatchBuffer out) {
     byte[] row =
         ByteBuffer.allocate(BYTES)

@@ -374,8 +374,9 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   }
 
   /**
- * Registers the existing buckets. A bucket without a metadata row is dropped, because a crash has interrupted either its creation or its deletion.
- */
+   * Registers the existing buckets. A bucket without a metadata row is dropped, because a crash has
+   * interrupted either its creation or its deletion.
+   */
   private void adoptBuckets(Iterator<ColumnFamilyHandle> handles) throws RocksDBException {
     while (handles.hasNext()) {
       ColumnFamilyHandle handle = handles.next();

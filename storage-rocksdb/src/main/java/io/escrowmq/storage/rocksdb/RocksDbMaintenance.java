@@ -107,8 +107,9 @@ record RocksDbMaintenance(
   }
 
   /**
- * Verifies a message's offset and the checksum of its body. RocksDB has already verified its own block checksums.
- */
+   * Verifies a message's offset and the checksum of its body. RocksDB has already verified its own
+   * block checksums.
+   */
   private static void check(MessageBucket bucket, byte[] key, byte[] value) {
     String description =
         "message " + RocksDbKeys.offsetOfMessage(key) + " in bucket " + bucket.ordinal();

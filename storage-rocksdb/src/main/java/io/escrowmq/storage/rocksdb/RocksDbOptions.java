@@ -8,8 +8,9 @@ import io.escrowmq.spi.storage.StorageSettings;
 import java.util.List;
 
 /**
- * The parsed settings of the RocksDB engine. The {@link StorageOption} constants document the settings for operators; the others are described here.
- * 
+ * The parsed settings of the RocksDB engine. The {@link StorageOption} constants document the
+ * settings for operators; the others are described here.
+ *
  * @param writeBufferBytes the part of the memory that memtables may use before they are flushed
  * @param walBytes the size of the write-ahead log at which memtables are flushed
  * @param bucketBytes the message bytes after which a new bucket is started

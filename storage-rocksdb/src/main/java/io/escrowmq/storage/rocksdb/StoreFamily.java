@@ -14,8 +14,9 @@ enum StoreFamily {
   /** The bucket of each offset range of a queue. */
   SPANS("spans", false),
   /**
- * The queue and the first offset of each range of message positions; see {@link MessagePositions}.
- */
+   * The queue and the first offset of each range of message positions; see {@link
+   * MessagePositions}.
+   */
   RUNS("runs", true),
   /** Live holds by id, without their bodies. */
   HOLDS("holds", true),

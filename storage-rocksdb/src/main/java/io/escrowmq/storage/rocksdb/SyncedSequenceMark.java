@@ -30,8 +30,9 @@ final class SyncedSequenceMark implements AutoCloseable {
   }
 
   /**
- * Opens the file, or creates it at its full size, because the disk may be full when the first sequence number is written.
- */
+   * Opens the file, or creates it at its full size, because the disk may be full when the first
+   * sequence number is written.
+   */
   static SyncedSequenceMark open(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(

@@ -100,8 +100,8 @@ class DamageTest extends StorageContract {
   }
 
   /**
- * Returns false if the store reports corruption. Fails the test if the store returns wrong data.
- */
+   * Returns false if the store reports corruption. Fails the test if the store returns wrong data.
+   */
   private boolean opensWhole(Path directory, String what) {
     try (StorageFixture damaged = new StorageFixture(engine(), directory)) {
       damaged.open();
@@ -133,9 +133,7 @@ class DamageTest extends StorageContract {
     return found.getFirst();
   }
 
-  /**
- * Returns the matching files, largest first.
- */
+  /** Returns the matching files, largest first. */
   private static List<Path> files(Path directory, String suffix) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> file.toString().endsWith(suffix))

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Verifies damage that looks like a record of a recycled write-ahead log. Without the repair before opening, RocksDB would loop forever on such a record.
+ * Verifies damage that looks like a record of a recycled write-ahead log. Without the repair before
+ * opening, RocksDB would loop forever on such a record.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EndlessRecordsTest extends StorageContract {

@@ -14,17 +14,17 @@ import org.rocksdb.Status;
 /** A failed write makes the store read-only for ever; nothing is tried again. */
 class FailedWriteTest extends StorageContract {
 
-  private final Detour detour = new Detour();
+  private final GatedEngine gate = new GatedEngine();
 
   @Override
   protected EngineUnderTest engine() {
-    return detour;
+    return gate;
   }
 
   @Test
   void afterAFailedWriteOnlyReadsGoOn() {
     append(ORDERS, "kept");
-    detour.failAfter(0, Status.SubCode.None);
+    gate.failAfter(0, Status.SubCode.None);
     assertThatThrownBy(() -> append(ORDERS, "lost"))
         .isInstanceOfSatisfying(
             StorageException.Unavailable.class,
@@ -32,7 +32,7 @@ class FailedWriteTest extends StorageContract {
               assertThat(failure.kind()).isEqualTo(StorageException.Kind.FATAL);
               assertThat(failure.remedy()).contains("restart");
             });
-    detour.heal();
+    gate.heal();
     assertThatThrownBy(() -> append(ORDERS, "refused"))
         .isInstanceOf(StorageException.Unavailable.class);
     StorageHealth health = storage().maintenance().health();
@@ -52,7 +52,7 @@ class FailedWriteTest extends StorageContract {
 
   @Test
   void aFullFileSystemIsNamed() {
-    detour.failAfter(0, Status.SubCode.NoSpace);
+    gate.failAfter(0, Status.SubCode.NoSpace);
     assertThatThrownBy(() -> append(ORDERS, "lost")).hasMessageContaining("full");
     assertThat(storage().maintenance().health().reason()).contains("the file system is full");
   }

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
  */
 class GroupTest extends StorageContract {
 
-  private final Detour detour = new Detour();
+  private final GatedEngine gate = new GatedEngine();
 
   @Override
   protected EngineUnderTest engine() {
-    return detour;
+    return gate;
   }
 
   @Test
@@ -82,16 +82,16 @@ class GroupTest extends StorageContract {
   @Test
   void whatWaitsIsOneGroupAndReadersSeeItOnceItIsWritten() {
     List<CompletionStage<WriteReceipt>> stages = new ArrayList<>();
-    detour.close();
-    int before = detour.groups();
+    gate.close();
+    int before = gate.groups();
     for (int i = 0; i < 200; i++) {
       stages.add(storage().write(append("m" + i)));
     }
     assertThat(bounds(ORDERS).max()).isZero();
     assertThat(stages).noneMatch(stage -> stage.toCompletableFuture().isDone());
-    detour.open();
+    gate.open();
     stages.forEach(StorageContract::await);
-    assertThat(detour.groups() - before).isBetween(1, 3);
+    assertThat(gate.groups() - before).isBetween(1, 3);
     assertThat(readAll(ORDERS)).hasSize(200);
   }
 
@@ -121,23 +121,23 @@ class GroupTest extends StorageContract {
   }
 
   private List<CompletionStage<WriteReceipt>> submitTogether(WriteBatch... batches) {
-    detour.close();
+    gate.close();
     CompletionStage<WriteReceipt> first = storage().write(WriteBatch.of(putOf("first", "group")));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(2))
-        .until(detour::isSomebodyWaiting);
+        .until(gate::isSomebodyWaiting);
     List<CompletionStage<WriteReceipt>> stages = new ArrayList<>();
     for (WriteBatch batch : batches) {
       stages.add(storage().write(batch));
     }
-    int before = detour.groups();
-    detour.open();
+    int before = gate.groups();
+    gate.open();
     await(first);
     for (CompletionStage<WriteReceipt> stage : stages) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(stage.toCompletableFuture()::isDone);
     }
-    assertThat(detour.groups() - before).as("groups").isEqualTo(2);
+    assertThat(gate.groups() - before).as("groups").isEqualTo(2);
     return stages;
   }
 

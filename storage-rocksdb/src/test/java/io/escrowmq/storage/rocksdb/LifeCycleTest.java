@@ -33,9 +33,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies opening and closing, and that no native objects leak.
- */
+/** Verifies opening and closing, and that no native objects leak. */
 class LifeCycleTest extends StorageContract {
 
   @Override

@@ -26,17 +26,18 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.Status;
 
 /**
- * Verifies reads across several buckets, and the dropping of whole buckets, also when it is interrupted.
+ * Verifies reads across several buckets, and the dropping of whole buckets, also when it is
+ * interrupted.
  */
 class MessageBucketTest extends StorageContract {
 
   private static final Duration RETENTION = Duration.ofDays(3);
 
-  private final Detour detour = new Detour();
+  private final GatedEngine gate = new GatedEngine();
 
   @Override
   protected EngineUnderTest engine() {
-    return detour;
+    return gate;
   }
 
   @Test
@@ -71,13 +72,13 @@ class MessageBucketTest extends StorageContract {
       append(quiet, "old and alone");
       append(busy, "old");
       time().advance(RETENTION.plusHours(1));
-      detour.failAfter(stop, Status.SubCode.None);
+      gate.failAfter(stop, Status.SubCode.None);
       try {
         storage().maintenance().retain();
       } catch (StorageException.Unavailable interrupted) {
         assertThat(interrupted).hasMessageContaining("injected");
       }
-      detour.heal();
+      gate.heal();
       fixture().reopen();
       append(busy, "young");
       append(quiet, "young too");

@@ -115,9 +115,7 @@ class RocksDbDiskPressureTest extends StorageContract {
     Registration _ = storage().maintenance().readBy(new ReadersThatKeepUp());
   }
 
-  /**
- * A small write like an offset commit, which is accepted even while messages are rejected.
- */
+  /** A small write like an offset commit, which is accepted even while messages are rejected. */
   private static final Mutation PROGRESS =
       new Mutation.Put("progress", Bytes.utf8("group"), Bytes.utf8("7"));
 

@@ -5,9 +5,7 @@ import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import java.nio.file.Path;
 import java.util.Map;
 
-/**
- * The RocksDB engine for the contract kit, with small buckets and little memory.
- */
+/** The RocksDB engine for the contract kit, with small buckets and little memory. */
 record RocksDbEngine() implements EngineUnderTest {
 
   static final long BUCKET_BYTES = 512 * 1024;

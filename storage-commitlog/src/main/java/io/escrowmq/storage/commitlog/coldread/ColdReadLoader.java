@@ -47,8 +47,9 @@ public final class ColdReadLoader implements AutoCloseable {
   private static final int CHECK_SLOTS = 4096;
 
   /**
- * A residency check (whether a chunk is in the page cache) is reused until the current period of about a second ends. Shifting nanoseconds right by this many bits gives the period's number.
- */
+   * A residency check (whether a chunk is in the page cache) is reused until the current period of
+   * about a second ends. Shifting nanoseconds right by this many bits gives the period's number.
+   */
   private static final int PERIOD_SHIFT = 30;
 
   private static final int PERIOD_BITS = 16;
@@ -97,17 +98,20 @@ public final class ColdReadLoader implements AutoCloseable {
   }
 
   /**
- * Loads a range of the log into the page cache for a consumer's read, with read-ahead and rate limiting. Returns immediately for recently written data. Otherwise the call may wait for the disk or the rate limit, so the caller must not be an event loop. A deleted range is ignored.
- * 
- * @throws StorageException if the disk fails or the store is closed
- */
+   * Loads a range of the log into the page cache for a consumer's read, with read-ahead and rate
+   * limiting. Returns immediately for recently written data. Otherwise the call may wait for the
+   * disk or the rate limit, so the caller must not be an event loop. A deleted range is ignored.
+   *
+   * @throws StorageException if the disk fails or the store is closed
+   */
   public void load(long position, long length) {
     ensure(position, length, true);
   }
 
   /**
- * Like {@link #load}, but without read-ahead and rate limiting; for the lookup of a single record.
- */
+   * Like {@link #load}, but without read-ahead and rate limiting; for the lookup of a single
+   * record.
+   */
   public void loadUnthrottled(long position, long length) {
     ensure(position, length, false);
   }
@@ -117,9 +121,7 @@ public final class ColdReadLoader implements AutoCloseable {
     return loadedBytes.get();
   }
 
-  /**
- * Returns the total time that readers have waited because of the rate limit, in milliseconds.
- */
+  /** Returns the total time that readers have waited because of the rate limit, in milliseconds. */
   public long throttledMs() {
     return throttledNanos.get() / 1_000_000;
   }
@@ -238,8 +240,9 @@ public final class ColdReadLoader implements AutoCloseable {
   }
 
   /**
- * Encodes the chunk number and the period of a residency check as one value for {@link #checks}. The value is never 0, which marks an unused slot.
- */
+   * Encodes the chunk number and the period of a residency check as one value for {@link #checks}.
+   * The value is never 0, which marks an unused slot.
+   */
   private static long stamp(long chunk, long period) {
     return ((chunk + 1) << PERIOD_BITS) | (period & ((1 << PERIOD_BITS) - 1));
   }

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to the log past the page cache ({@code O_DIRECT}). Such writes must be whole blocks from
- * aligned memory, so frames are copied into the {@link TailCache} and written from there. A partly filled last block is written again with the next frames. A direct write is
- * not durable before the segment is synced. One thread at a time.
+ * aligned memory, so frames are copied into the {@link TailCache} and written from there. A partly
+ * filled last block is written again with the next frames. A direct write is not durable before the
+ * segment is synced. One thread at a time.
  */
 public final class DirectWriter implements AutoCloseable {
 
@@ -30,10 +31,11 @@ public final class DirectWriter implements AutoCloseable {
   private @Nullable FileChannel channel;
 
   /**
- * Creates a writer.
- * 
- * @param opener null on a test's simulated disk; the same blocks are then written through the segment's ordinary file
- */
+   * Creates a writer.
+   *
+   * @param opener null on a test's simulated disk; the same blocks are then written through the
+   *     segment's ordinary file
+   */
   DirectWriter(TailCache cache, @Nullable Opener opener) {
     this.cache = cache;
     this.opener = opener;
@@ -102,8 +104,9 @@ public final class DirectWriter implements AutoCloseable {
   }
 
   /**
- * Loads the bytes between the start of the block and the position into the cache, because the next write rewrites the whole block.
- */
+   * Loads the bytes between the start of the block and the position into the cache, because the
+   * next write rewrites the whole block.
+   */
   private void continueAt(LogSegment segment, long position) throws IOException {
     long block = position & -BLOCK_BYTES;
     cache.skipTo(block);

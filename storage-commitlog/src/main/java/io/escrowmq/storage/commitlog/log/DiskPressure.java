@@ -44,8 +44,9 @@ public final class DiskPressure {
   }
 
   /**
- * Measures the disk use. If the use has reached a threshold, deletes the expired segment files that are kept for recycling, and measures again.
- */
+   * Measures the disk use. If the use has reached a threshold, deletes the expired segment files
+   * that are kept for recycling, and measures again.
+   */
   public synchronized void sample() throws IOException {
     DiskUse sampled = DiskUse.of(disk, directory);
     boolean freed =

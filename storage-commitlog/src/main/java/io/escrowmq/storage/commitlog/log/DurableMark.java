@@ -43,8 +43,9 @@ public final class DurableMark implements AutoCloseable {
   }
 
   /**
- * Creates the file with the given synced position, for a store that is not open, such as a backup.
- */
+   * Creates the file with the given synced position, for a store that is not open, such as a
+   * backup.
+   */
   public static void create(Path path, long storeId, long position) throws IOException {
     try (DurableMark mark = new DurableMark(Disk.real(), path, () -> storeId)) {
       mark.write(position);

@@ -12,8 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * Records the format version of a store, which covers its segments, records and views.
- * 
- * <p>Servers that predate format version 3 do not check the version, and would report newer data as damage. The marker is therefore a directory that is named like a segment file and sorts before all segments. Such a server fails to open the marker before it changes anything, and its error shows the marker's name, which asks for a newer server.
+ *
+ * <p>Servers that predate format version 3 do not check the version, and would report newer data as
+ * damage. The marker is therefore a directory that is named like a segment file and sorts before
+ * all segments. Such a server fails to open the marker before it changes anything, and its error
+ * shows the marker's name, which asks for a newer server.
  */
 final class FormatMarker {
 

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the records of a batch into claimed memory, on the caller's thread. Queue offsets, positions and the store time are left unset for the sequencer to fill in. Not thread-safe; one instance per frame.
- * 
+ * Encodes the records of a batch into claimed memory, on the caller's thread. Queue offsets,
+ * positions and the store time are left unset for the sequencer to fill in. Not thread-safe; one
+ * instance per frame.
+ *
  * @param target a view that only this encoder uses
  * @param frameAt the start of the frame in the view
  */

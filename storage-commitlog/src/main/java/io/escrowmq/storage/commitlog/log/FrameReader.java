@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads complete frames from the log for a member that is catching up. Frames of a recycled segment are converted back to their standard form. Thread-safe.
+ * Reads complete frames from the log for a member that is catching up. Frames of a recycled segment
+ * are converted back to their standard form. Thread-safe.
  */
 public record FrameReader(LogSegments segments) {
   /** Consecutive frames of one segment, and the log position after them. */

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock-free off-heap ring buffer that carries frames from any number of writers to one reader, in
  * claim order.
- * 
+ *
  * <p>A writer claims space, fills it and publishes an entry. The reader takes the published entries
- * in order, and releases the space once the bytes are written. The entry is stored with release semantics, so a reader that sees the entry also sees the frame's bytes. Every claim must
- * be published, because all later claims wait for it.
- * 
+ * in order, and releases the space once the bytes are written. The entry is stored with release
+ * semantics, so a reader that sees the entry also sees the frame's bytes. Every claim must be
+ * published, because all later claims wait for it.
+ *
  * @param <T> the descriptor of a frame
  */
 public final class FrameRingBuffer<T> {

@@ -4,7 +4,9 @@ import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Completes ("seals") frames with the values that the sequencer assigns: outcomes, queue offsets, positions, the store time and the header checksum. No other object may use the buffer view. Sequencer thread only.
+ * Completes ("seals") frames with the values that the sequencer assigns: outcomes, queue offsets,
+ * positions, the store time and the header checksum. No other object may use the buffer view.
+ * Sequencer thread only.
  */
 public record FrameSealer(ByteBuffer frame, long storeId) {
   /** Returns a sealer of the same store for frames in another buffer. */
@@ -12,9 +14,7 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     return new FrameSealer(otherMemory, storeId);
   }
 
-  /**
- * Writes the outcome and the queue offset of one record into the frame header.
- */
+  /** Writes the outcome and the queue offset of one record into the frame header. */
   public void decide(int frameAt, int index, int outcomeCode, long queueOffset) {
     frame.putLong(
         frameAt + FrameLayout.DECISIONS + index * FrameLayout.DECISION_BYTES,
@@ -30,8 +30,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
   }
 
   /**
- * Writes the assigned queue and offset into the record that releases a held message, and then the record's checksum. Also required for a release that had no effect.
- */
+   * Writes the assigned queue and offset into the record that releases a held message, and then the
+   * record's checksum. Also required for a release that had no effect.
+   */
   public void stampRelease(int recordAt, long queueUid, long queueOffset) {
     int fields = recordAt + FrameLayout.RECORD_FIELDS;
     frame.putLong(fields + 2 * Long.BYTES, queueUid);

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A verified frame, as read from disk. Its ops refer to bytes that are valid only while the scanner
  * is at this frame.
- * 
+ *
  * @param position the log position of the first byte
  * @param length the length in bytes, including padding
  * @param pad whether the frame only fills the rest of its segment

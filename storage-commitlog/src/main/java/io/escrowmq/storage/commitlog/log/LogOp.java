@@ -14,9 +14,7 @@ import io.escrowmq.spi.storage.QueueId;
  */
 public sealed interface LogOp {
 
-  /**
- * A placeholder for a record's time, which means that the store time of its frame applies.
- */
+  /** A placeholder for a record's time, which means that the store time of its frame applies. */
   long OF_FRAME = Long.MIN_VALUE;
 
   /** Returns the offset of the record in its frame. */
@@ -26,8 +24,9 @@ public sealed interface LogOp {
   record Body(int offset, int size) {}
 
   /**
- * Appends a message to a queue. The store time is {@link #OF_FRAME} for a new message, and the original time for a message restored from another store.
- */
+   * Appends a message to a queue. The store time is {@link #OF_FRAME} for a new message, and the
+   * original time for a message restored from another store.
+   */
   record Append(int recordAt, QueueId queue, Body body, IndexKeys keys, long storeTimeMs)
       implements LogOp {
     public boolean isRestored() {
@@ -60,23 +59,21 @@ public sealed interface LogOp {
   record Decided(int recordAt, HoldId id, HoldStatus status) implements LogOp {}
 
   /**
- * Written by retention: the body of an undecided held message, copied from an expiring segment.
- */
+   * Written by retention: the body of an undecided held message, copied from an expiring segment.
+   */
   record MoveHeld(int recordAt, long fromPosition, HoldId id, Body body) implements LogOp {}
 
-  /**
- * Written by retention: the body of a visible message, copied from an expiring segment.
- */
+  /** Written by retention: the body of a visible message, copied from an expiring segment. */
   record MoveVisible(int recordAt, long fromPosition, long queueUid, long queueOffset, Body body)
       implements LogOp {}
 
   /**
- * Written by the leader's retention in replicated logs, so that all members expire the same data.
- * 
- * @param boundary the log position before which no data is needed
- * @param firstTimeMs the store time of the first remaining frame
- * @param decisionsBeforeMs decisions made before this time may be deleted
- */
+   * Written by the leader's retention in replicated logs, so that all members expire the same data.
+   *
+   * @param boundary the log position before which no data is needed
+   * @param firstTimeMs the store time of the first remaining frame
+   * @param decisionsBeforeMs decisions made before this time may be deleted
+   */
   record Expired(int recordAt, long boundary, long firstTimeMs, long decisionsBeforeMs)
       implements LogOp {}
 }

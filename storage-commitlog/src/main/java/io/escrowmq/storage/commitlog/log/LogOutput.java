@@ -4,8 +4,9 @@ import io.escrowmq.spi.storage.StorageException;
 import java.util.Optional;
 
 /**
- * The destination of finished frames: the local log writer, or the replication of a leader. Reports how far the log is written and durable. Only the sequencer calls {@link #submit},
- * {@link #wake} and {@link #writeInline}; all other methods are thread-safe and cheap.
+ * The destination of finished frames: the local log writer, or the replication of a leader. Reports
+ * how far the log is written and durable. Only the sequencer calls {@link #submit}, {@link #wake}
+ * and {@link #writeInline}; all other methods are thread-safe and cheap.
  */
 public interface LogOutput extends AutoCloseable {
 
@@ -46,8 +47,10 @@ public interface LogOutput extends AutoCloseable {
   long durable();
 
   /**
- * Returns the synced position to record in a new frame's header. Recovery reports damage before this position as corruption instead of a torn tail, so the log must be synced up to it on every member that stores the frame.
- */
+   * Returns the synced position to record in a new frame's header. Recovery reports damage before
+   * this position as corruption instead of a torn tail, so the log must be synced up to it on every
+   * member that stores the frame.
+   */
   long provenDurable();
 
   /** Returns the reason why writes are currently rejected, if they are. */

@@ -197,8 +197,11 @@ public final class LogScanner {
   }
 
   /**
- * Returns whether the 64 bytes at the buffer index show no trace of an interrupted write. In a new segment, the bytes must be zeros. A recycled segment is full of old data, so there only a frame header with the right position counts as a trace. That is enough, because records are never read without their frame header.
- */
+   * Returns whether the 64 bytes at the buffer index show no trace of an interrupted write. In a
+   * new segment, the bytes must be zeros. A recycled segment is full of old data, so there only a
+   * frame header with the right position counts as a trace. That is enough, because records are
+   * never read without their frame header.
+   */
   private boolean isUnused(LogSegment segment, int index) {
     SegmentFrameCodec frames = segment.frames();
     return frames.isRecycled()

@@ -91,8 +91,9 @@ public final class LogSegment {
   }
 
   /**
- * Returns whether {@code sendfile} may have been used on the file, so that socket buffers may still refer to its cached pages.
- */
+   * Returns whether {@code sendfile} may have been used on the file, so that socket buffers may
+   * still refer to its cached pages.
+   */
   boolean mayBeInSockets() {
     return mayBeInSockets;
   }

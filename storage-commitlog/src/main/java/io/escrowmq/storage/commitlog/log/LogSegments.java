@@ -117,17 +117,19 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
- * Replaces this log's store id with that of the replicated store that this member joins. The log must have no segment.
- */
+   * Replaces this log's store id with that of the replicated store that this member joins. The log
+   * must have no segment.
+   */
   void adopt(long newStoreId) {
     storeId = newStoreId;
   }
 
   /**
- * Returns the position after the last frame. This differs from the position of the next frame only if the last segment has a header but no frame yet.
- * 
- * @param next the position of the next frame
- */
+   * Returns the position after the last frame. This differs from the position of the next frame
+   * only if the last segment has a header but no frame yet.
+   *
+   * @param next the position of the next frame
+   */
   public long endBefore(long next) {
     return at(next)
         .filter(segment -> segment.firstFrame() == next)
@@ -199,8 +201,9 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
- * Fills each array from the corresponding log position. Stops at the first position whose segment was deleted, and returns the number of filled arrays.
- */
+   * Fills each array from the corresponding log position. Stops at the first position whose segment
+   * was deleted, and returns the number of filled arrays.
+   */
   int read(long[] positions, byte[][] targets) throws IOException {
     int done = 0;
     while (done < positions.length) {
@@ -371,9 +374,10 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
- * Returns whether the file contains the start of a frame, in which case a damaged header is
- * corruption rather than an interrupted creation. A frame in a recycled segment has no magic number, and is recognized by the log position in its header.
- */
+   * Returns whether the file contains the start of a frame, in which case a damaged header is
+   * corruption rather than an interrupted creation. A frame in a recycled segment has no magic
+   * number, and is recognized by the log position in its header.
+   */
   private static boolean containsFrames(Path path, DiskFile file) throws IOException {
     String name = path.getFileName().toString();
     ByteBuffer chunk = ByteBuffer.allocate(SCAN_CHUNK_BYTES);

@@ -52,9 +52,7 @@ public final class LogWriter implements LogOutput, AutoCloseable {
           && offset + length == next.offset;
     }
 
-    /**
- * Merges this request with the one that {@linkplain #continuedBy directly follows} it.
- */
+    /** Merges this request with the one that {@linkplain #continuedBy directly follows} it. */
     public WriteRequest with(WriteRequest next) {
       return new WriteRequest(
           segment, position, null, offset, length + next.length, next.ringEnd, sync || next.sync);
@@ -160,10 +158,10 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   }
 
   /**
- * Returns true while a group is being written and synced. The writer calls {@code onProgress}
- * afterwards, so submitters need not wake the engine thread, which then takes all new batches at
- * once. Under load, one wake-up per group is much cheaper than one per message.
- */
+   * Returns true while a group is being written and synced. The writer calls {@code onProgress}
+   * afterwards, so submitters need not wake the engine thread, which then takes all new batches at
+   * once. Under load, one wake-up per group is much cheaper than one per message.
+   */
   @Override
   public boolean isBusy() {
     return busy;

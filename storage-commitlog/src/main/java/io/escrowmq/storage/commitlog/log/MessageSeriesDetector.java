@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Detects a series: consecutive appends in a frame that go to one topic and whose ids differ only in the last
- * two characters, like the ids of a client batch. The first message is indexed by its id, the
- * second by the common id prefix, and the others are found by scanning from there. An index row per
- * message took a fifth of the server's time in {@code ./mq bench streams --topology stateless}. One
- * instance per frame; not thread-safe.
+ * Detects a series: consecutive appends in a frame that go to one topic and whose ids differ only
+ * in the last two characters, like the ids of a client batch. The first message is indexed by its
+ * id, the second by the common id prefix, and the others are found by scanning from there. An index
+ * row per message took a fifth of the server's time in {@code ./mq bench streams --topology
+ * stateless}. One instance per frame; not thread-safe.
  */
 public final class MessageSeriesDetector {
 

@@ -18,8 +18,10 @@ final class NextSegmentPacer {
   private static final double READY = 0.8;
 
   /**
- * New segments are not zero-filled once the log writes at least this many bytes per sync on average. Zero-filling spares each sync a metadata write, but writes every byte twice, which costs more for syncs of this size.
- */
+   * New segments are not zero-filled once the log writes at least this many bytes per sync on
+   * average. Zero-filling spares each sync a metadata write, but writes every byte twice, which
+   * costs more for syncs of this size.
+   */
   private static final int LARGE_SYNC_BYTES = 32 * 1024;
 
   /** How many times the bytes per sync are measured while one segment fills. */
@@ -60,8 +62,8 @@ final class NextSegmentPacer {
   }
 
   /**
- * Returns whether the syncs are so large that zero-filling new segments costs more than it saves.
- */
+   * Returns whether the syncs are so large that zero-filling new segments costs more than it saves.
+   */
   boolean hasLargeSyncs() {
     return largeSyncs;
   }

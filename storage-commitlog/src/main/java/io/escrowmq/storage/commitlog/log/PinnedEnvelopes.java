@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The record batches of one zero-copy read, as views of the mapped segment files. The segments cannot be unmapped or recycled until {@link #close()}. The payloads are not read here, so the consumer must verify their checksums. For one
- * thread at a time.
+ * The record batches of one zero-copy read, as views of the mapped segment files. The segments
+ * cannot be unmapped or recycled until {@link #close()}. The payloads are not read here, so the
+ * consumer must verify their checksums. For one thread at a time.
  */
 public final class PinnedEnvelopes implements AutoCloseable {
 

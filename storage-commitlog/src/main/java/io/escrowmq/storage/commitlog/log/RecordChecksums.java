@@ -11,10 +11,12 @@ final class RecordChecksums {
   private RecordChecksums() {}
 
   /**
- * Returns the checksum of a record. The checksum excludes the queue offset, position and store time, which the sequencer fills in later; recovery compares those fields with the frame header instead.
- * 
- * @param view a view of the buffer, whose position and limit this method may change
- */
+   * Returns the checksum of a record. The checksum excludes the queue offset, position and store
+   * time, which the sequencer fills in later; recovery compares those fields with the frame header
+   * instead.
+   *
+   * @param view a view of the buffer, whose position and limit this method may change
+   */
   static int crc(ByteBuffer view, int recordAt, int length, RecordType type) {
     CRC32C crc = new CRC32C();
     int end = recordAt + length;
@@ -36,8 +38,10 @@ final class RecordChecksums {
   }
 
   /**
- * Returns the checksum of a record batch's envelope, excluding the payload and the fields that the sequencer fills in. A zero-copy read can thus verify the envelope without touching the payload.
- */
+   * Returns the checksum of a record batch's envelope, excluding the payload and the fields that
+   * the sequencer fills in. A zero-copy read can thus verify the envelope without touching the
+   * payload.
+   */
   static int envelopeCrc(Message envelope) {
     ByteBuffer view = envelope.bytes();
     int timeAt = MessageFormat.storeTimeAt(envelope.systemFlag());

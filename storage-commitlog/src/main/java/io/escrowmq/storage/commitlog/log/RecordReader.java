@@ -29,14 +29,10 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
 
-    /**
- * An appended message, with its stored queue offset, position and store time.
- */
+    /** An appended message, with its stored queue offset, position and store time. */
     record Appended(Message message) implements MessageRecord {}
 
-    /**
- * The record that made a held message visible at this queue offset.
- */
+    /** The record that made a held message visible at this queue offset. */
     record Released(long queueUid, long queueOffset) implements MessageRecord {}
   }
 

@@ -136,8 +136,9 @@ public final class ReplicaLog {
   }
 
   /**
- * Preallocates the next segment in the background. Only followers call this method; a leader's {@link LogTail} does the same.
- */
+   * Preallocates the next segment in the background. Only followers call this method; a leader's
+   * {@link LogTail} does the same.
+   */
   public void prepareNextSegment() {
     long end = device.written();
     segments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));

@@ -32,9 +32,7 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
    */
   private static final int URGENT_SYNC_BYTES = 8 * 1024 * 1024;
 
-  /**
- * How the next part of a new segment file is allocated on disk.
- */
+  /** How the next part of a new segment file is allocated on disk. */
   enum Pace {
     /**
      * Writes zeros and syncs them in small steps. Later syncs of the log then need not update file
@@ -51,14 +49,13 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
   @FunctionalInterface
   interface CreationPacer {
     /**
- * Blocks until the file should be allocated up to this fraction of its size (0 to 1), and returns how to allocate the next part.
- */
+     * Blocks until the file should be allocated up to this fraction of its size (0 to 1), and
+     * returns how to allocate the next part.
+     */
     Pace await(double part) throws IOException;
   }
 
-  /**
- * Creates a segment file that contains only zeros after its header.
- */
+  /** Creates a segment file that contains only zeros after its header. */
   LogSegment create(Path path, SegmentHeader header, CreationPacer pacer) throws IOException {
     DiskFile file = disk.open(path);
     try {

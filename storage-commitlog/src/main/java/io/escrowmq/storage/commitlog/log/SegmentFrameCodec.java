@@ -35,8 +35,9 @@ record SegmentFrameCodec(long storeId, int salt) {
   }
 
   /**
- * Returns whether the frame's records were written together with its header, rather than left over from the file's earlier use. The header must be valid.
- */
+   * Returns whether the frame's records were written together with its header, rather than left
+   * over from the file's earlier use. The header must be valid.
+   */
   boolean recordsBelong(ByteBuffer view, int at, int length) {
     return !isRecycled() || view.getInt(at) == digest(view, at, length);
   }
@@ -68,8 +69,9 @@ record SegmentFrameCodec(long storeId, int salt) {
   }
 
   /**
- * Combines the checksums of the frame's records into one value. Stops at a record with an invalid length, because the decoder rejects such a frame anyway.
- */
+   * Combines the checksums of the frame's records into one value. Stops at a record with an invalid
+   * length, because the decoder rejects such a frame anyway.
+   */
   private int digest(ByteBuffer view, int at, int length) {
     int count = view.getShort(at + FrameLayout.COUNT);
     int digest = salt;

@@ -31,11 +31,11 @@ public final class SegmentPreallocator implements AutoCloseable {
   private static final double MAX_LAG_FRACTION = 0.05;
 
   /**
- * The requested progress of the next segment.
- * 
- * @param fraction the fraction of the file that should be allocated by now, 0 to 1
- * @param skipZeros whether the rest of the file is to be allocated without writing it
- */
+   * The requested progress of the next segment.
+   *
+   * @param fraction the fraction of the file that should be allocated by now, 0 to 1
+   * @param skipZeros whether the rest of the file is to be allocated without writing it
+   */
   private record Demand(long base, double fraction, boolean skipZeros) {}
 
   private final LogSegments segments;
@@ -67,11 +67,12 @@ public final class SegmentPreallocator implements AutoCloseable {
   }
 
   /**
- * Prepares a segment, unless one is ready. The given fraction of the segment, 0 to 1, should be
- * allocated by now.
- * 
- * @param skipZeros whether to allocate the file without zero-filling it, which is cheaper if the log's syncs are large
- */
+   * Prepares a segment, unless one is ready. The given fraction of the segment, 0 to 1, should be
+   * allocated by now.
+   *
+   * @param skipZeros whether to allocate the file without zero-filling it, which is cheaper if the
+   *     log's syncs are large
+   */
   public void prepare(long base, long capacity, double fraction, boolean skipZeros) {
     setDemand(base, skipZeros ? 1 : fraction, skipZeros);
     request(base, capacity);
@@ -208,9 +209,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     return segments.create(base, capacity, time.nowMs(), this::awaitDemand);
   }
 
-  /**
- * Waits until the log has requested that this fraction of the segment be allocated.
- */
+  /** Waits until the log has requested that this fraction of the segment be allocated. */
   private Pace awaitDemand(double fraction) throws InterruptedIOException {
     paced.await(() -> isDue(fraction) || isClosed());
     if (isClosed()) {
@@ -227,9 +226,10 @@ public final class SegmentPreallocator implements AutoCloseable {
   }
 
   /**
- * Returns whether this fraction of the segment should be allocated by now. After a failure the whole segment is allocated at once, because only a complete segment proves that
- * there is space again.
- */
+   * Returns whether this fraction of the segment should be allocated by now. After a failure the
+   * whole segment is allocated at once, because only a complete segment proves that there is space
+   * again.
+   */
   private synchronized boolean isDue(double fraction) {
     return demand.fraction() >= fraction || failure != null;
   }

@@ -25,8 +25,9 @@ public final class SpareFiles {
   private static final String SUFFIX = ".spare";
 
   /**
- * A file that waits to be recycled, and the expired segment that used it. Zero-copy reads may still refer to that segment.
- */
+   * A file that waits to be recycled, and the expired segment that used it. Zero-copy reads may
+   * still refer to that segment.
+   */
   private record Spare(Path path, LogSegment former, long sinceMs) {}
 
   private final Disk disk;

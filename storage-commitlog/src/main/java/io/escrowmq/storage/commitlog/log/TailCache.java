@@ -50,8 +50,10 @@ final class TailCache {
   }
 
   /**
- * Moves the end of the cache to the start of a block. A short gap after the cached bytes, which is the unused end of a segment and the header of the next, is filled with zeros. For any other move, the cache is emptied.
- */
+   * Moves the end of the cache to the start of a block. A short gap after the cached bytes, which
+   * is the unused end of a segment and the header of the next, is filled with zeros. For any other
+   * move, the cache is emptied.
+   */
   void skipTo(long block) {
     if (start == end || block < end || block - end > capacity / 2) {
       start = block;

@@ -9,8 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails reads unless this member is certain to be the leader, so that no read returns stale data. Thread-safe.
- * 
+ * Fails reads unless this member is certain to be the leader, so that no read returns stale data.
+ * Thread-safe.
+ *
  * <p>The components of a store are wrapped in dynamic proxies, so that the check also covers read
  * methods that are added later.
  */
@@ -60,9 +61,7 @@ final class LeaderReadGuard {
     return closed;
   }
 
-  /**
- * Whether this guard is open, and this member is certain to lead in the guard's epoch.
- */
+  /** Whether this guard is open, and this member is certain to lead in the guard's epoch. */
   boolean isCurrent() {
     return !closed && output.stalenessInEpoch(epoch).isEmpty();
   }

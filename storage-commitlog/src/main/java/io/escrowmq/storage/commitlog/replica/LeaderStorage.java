@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Storage} that a broker uses on the leader. It rejects reads and writes when this member does not lead. Closing this view does not close
- * the underlying store. Thread-safe.
+ * The {@link Storage} that a broker uses on the leader. It rejects reads and writes when this
+ * member does not lead. Closing this view does not close the underlying store. Thread-safe.
  */
 final class LeaderStorage extends AssembledStorage {
 
@@ -51,8 +51,10 @@ final class LeaderStorage extends AssembledStorage {
       Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.RETENTION_GUARD);
 
   /**
- * The capabilities once every member can read record batches. Large batches are enabled at the same time, because a stream application keeps the commit size limit that it learned from one leader, so every possible leader must accept that size.
- */
+   * The capabilities once every member can read record batches. Large batches are enabled at the
+   * same time, because a stream application keeps the commit size limit that it learned from one
+   * leader, so every possible leader must accept that size.
+   */
   private static final Set<Capability> WITH_RECORD_BATCHES =
       Set.of(
           Capability.PUSH_NOTIFICATIONS,

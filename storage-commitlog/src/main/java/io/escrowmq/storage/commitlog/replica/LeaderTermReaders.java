@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The consumer positions that a broker reports to retention during one leadership term. After the term, {@link #keptFrom} answers as if no broker were registered, because that broker does not know the changes of later leaders.
+ * The consumer positions that a broker reports to retention during one leadership term. After the
+ * term, {@link #keptFrom} answers as if no broker were registered, because that broker does not
+ * know the changes of later leaders.
  */
 record LeaderTermReaders(QueueReaders readers, LeaderReadGuard term, Tables tables)
     implements QueueReaders {

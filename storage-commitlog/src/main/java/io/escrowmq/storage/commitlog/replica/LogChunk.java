@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * A chunk of the log, which is the unit of replication. Immutable; its buffers must not be
  * modified.
- * 
+ *
  * <p>A position is the byte address of the log's end after a frame, or 0 for a log without frames.
  * A new segment has no position of its own: {@code from} and {@code to} never count its header.
- * 
+ *
  * @param storeId the random id of the store, the same on all members
  * @param epoch the epoch of the leader that created the chunk
  * @param from the log position before the chunk

@@ -15,9 +15,7 @@ final class LogChunkBuilder {
 
   private final ByteBuffer ring;
 
-  /**
- * The latest frames, which are contiguous in memory and not yet added to {@link #steps}.
- */
+  /** The latest frames, which are contiguous in memory and not yet added to {@link #steps}. */
   private LogWriter.@Nullable WriteRequest pending;
 
   private List<LogChunk.Step> steps = new ArrayList<>();

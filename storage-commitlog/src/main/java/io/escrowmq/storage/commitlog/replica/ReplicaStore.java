@@ -41,8 +41,9 @@ public final class ReplicaStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
   /**
- * A position before the start of the log; dropping the batches after it drops all pending batches.
- */
+   * A position before the start of the log; dropping the batches after it drops all pending
+   * batches.
+   */
   private static final long NOTHING = -1;
 
   private static final long OUTCOME_TIMEOUT_NANOS = 2_500_000_000L;
@@ -150,18 +151,18 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
- * Applies a committed entry. The chunk takes effect if it was created in the entry's own epoch
- * and starts where the previous entries ended; every member skips any other chunk. Frames that
- * the log already has from before a restart are not written again. Entries up to that of the last
- * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads;
- * the frames that this member decided become visible just before their writes complete.
- * 
- * @return false if the entry was skipped
- * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same
- *     entry when there is
- * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with
- *     this one
- */
+   * Applies a committed entry. The chunk takes effect if it was created in the entry's own epoch
+   * and starts where the previous entries ended; every member skips any other chunk. Frames that
+   * the log already has from before a restart are not written again. Entries up to that of the last
+   * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads;
+   * the frames that this member decided become visible just before their writes complete.
+   *
+   * @return false if the entry was skipped
+   * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same
+   *     entry when there is
+   * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with
+   *     this one
+   */
   public boolean apply(EntryId entry, LogChunk chunk) {
     checkNotFailed();
     if (entry.index() <= last.index()) {
@@ -181,12 +182,13 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
- * Makes this member the leader: it accepts writes, and immediately proposes an empty chunk. All
- * entries of earlier epochs must have been applied.
- * 
- * @param epoch higher than the epoch of every entry so far
- * @throws StorageException.Corrupt if this member's log does not end where the committed entries end
- */
+   * Makes this member the leader: it accepts writes, and immediately proposes an empty chunk. All
+   * entries of earlier epochs must have been applied.
+   *
+   * @param epoch higher than the epoch of every entry so far
+   * @throws StorageException.Corrupt if this member's log does not end where the committed entries
+   *     end
+   */
   public void lead(long epoch, LogConsensus logConsensus) {
     if (epoch <= last.epoch()) {
       throw new IllegalArgumentException(
@@ -423,9 +425,9 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
- * Fails the uncommitted batches that this member accepted as the leader. Another member is the leader, so they
- * can never be committed.
- */
+   * Fails the uncommitted batches that this member accepted as the leader. Another member is the
+   * leader, so they can never be committed.
+   */
   private void dropUncommittedBatches() {
     if (output.hasPendingEpoch()) {
       stepDown();

@@ -93,9 +93,7 @@ final class ReplicatingOutput implements LogOutput {
     lostFromPosition = Math.min(lostFromPosition, position);
   }
 
-  /**
- * Returns whether this member created the chunk during its last leadership in this process.
- */
+  /** Returns whether this member created the chunk during its last leadership in this process. */
   boolean isOwn(LogChunk chunk) {
     return chunk.epoch() == lastEpoch;
   }
@@ -180,8 +178,10 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /**
- * Returns 0, so that a replicated frame never states that earlier data was synced. Followers store the same frame but sync on their own schedule, and would mistake lost unsynced data for corruption.
- */
+   * Returns 0, so that a replicated frame never states that earlier data was synced. Followers
+   * store the same frame but sync on their own schedule, and would mistake lost unsynced data for
+   * corruption.
+   */
   @Override
   public long provenDurable() {
     return 0;
@@ -272,8 +272,9 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /**
- * Sets the number of proposals in flight. Only the engine thread changes the number, so updates need not be atomic.
- */
+   * Sets the number of proposals in flight. Only the engine thread changes the number, so updates
+   * need not be atomic.
+   */
   private void setInFlight(int count) {
     inFlight = count;
   }

@@ -9,11 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Records which ranges of hold ids have a stored decision (commit or rollback) in the database, with one bit for each of
- * four million ranges. Every new hold checks whether its id was decided before. Ids that contain
- * their creation time fall into ranges without decisions, so most of them need no database lookup.
- * With random ids, all ranges fill and every check reaches the database. Thread-safe.
- * 
+ * Records which ranges of hold ids have a stored decision (commit or rollback) in the database,
+ * with one bit for each of four million ranges. Every new hold checks whether its id was decided
+ * before. Ids that contain their creation time fall into ranges without decisions, so most of them
+ * need no database lookup. With random ids, all ranges fill and every check reaches the database.
+ * Thread-safe.
+ *
  * <p>The timestamp in the ids of the official clients restarts every month. To give those ids empty
  * ranges again, each week's decisions have their own bit set of half a megabyte, which is dropped
  * with the decisions.
@@ -26,8 +27,9 @@ final class DecidedIdFilter {
   private static final HoldId LAST = new HoldId(-1, -1);
 
   /**
- * When a store is opened, each database lookup that finds a decision marks this many consecutive id ranges as possibly decided.
- */
+   * When a store is opened, each database lookup that finds a decision marks this many consecutive
+   * id ranges as possibly decided.
+   */
   private static final int SPANS_PER_PROBE = 256;
 
   /**
@@ -42,8 +44,8 @@ final class DecidedIdFilter {
 
   /** Builds the filter from the decisions in the database. */
   static DecidedIdFilter of(ViewStore store) {
-    DecidedIdFilter spans = new DecidedIdFilter();
-    AtomicLongArray bits = spans.bits(latest(store));
+    DecidedIdFilter filter = new DecidedIdFilter();
+    AtomicLongArray bits = filter.bits(latest(store));
     int next = firstFrom(store, 0);
     for (int probes = 1; next < SPANS; probes++) {
       int end = probes < MAX_PROBES ? Math.min(next + SPANS_PER_PROBE, SPANS) : SPANS;
@@ -52,7 +54,7 @@ final class DecidedIdFilter {
       }
       next = end < SPANS ? firstFrom(store, end) : end;
     }
-    return spans;
+    return filter;
   }
 
   /** Adds an id. Call before the decision is written to the database. */

@@ -98,15 +98,17 @@ final class DecisionBuffer {
   }
 
   /**
- * Drops the buffer that a background flush has finished writing to the database. Decisions that were deleted during the flush are passed to {@code deleteStored}, because the flush may have written them.
- */
+   * Drops the buffer that a background flush has finished writing to the database. Decisions that
+   * were deleted during the flush are passed to {@code deleteStored}, because the flush may have
+   * written them.
+   */
   void dropSealed(BiConsumer<HoldId, HoldDecision> deleteStored) {
     generations.dropSealed();
     deletedWhileSealed.forEach(gone -> deleteStored.accept(gone.id(), gone.holdDecision()));
     deletedWhileSealed.clear();
   }
 
-  static void store(RowBuffer rows, RowOrder order, DecidedIdFilter spans, RowSink sink) {
+  static void store(RowBuffer rows, RowOrder order, DecidedIdFilter filter, RowSink sink) {
     order.visit(
         rows,
         HIGH,
@@ -114,14 +116,14 @@ final class DecisionBuffer {
           if (rows.get(row, TIME) != DELETED) {
             HoldId id = id(rows, row);
             HoldDecision decision = decision(rows, row);
-            spans.add(id, decision.decidedAtMs());
+            filter.add(id, decision.decidedAtMs());
             sink.put(ViewFamily.DECIDED, RowKeys.id(id), decision.encode(HoldsView.DISCARDED));
           }
         });
     for (int row = 0; row < rows.size(); row++) {
       if (rows.get(row, TIME) != DELETED) {
         long decidedAtMs = rows.get(row, TIME) >> 1;
-        sink.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(decidedAtMs, id(rows, row)));
+        sink.putKey(ViewFamily.DECIDED_AT, RowKeys.decidedAt(decidedAtMs, id(rows, row)));
       }
     }
   }

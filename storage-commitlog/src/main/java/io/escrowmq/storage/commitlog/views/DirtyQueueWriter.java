@@ -31,10 +31,11 @@ final class DirtyQueueWriter {
   }
 
   /**
- * Writes the next few changed queues, if too many are left. All staged changes of the views must have been published.
- * 
- * @return true if few queues are left, or the maximum number of steps is reached
- */
+   * Writes the next few changed queues, if too many are left. All staged changes of the views must
+   * have been published.
+   *
+   * @return true if few queues are left, or the maximum number of steps is reached
+   */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (queues.dirtyCount() <= QUEUES_PER_STEP || stepsLeft == 0) {
       return true;
@@ -48,9 +49,7 @@ final class DirtyQueueWriter {
     return false;
   }
 
-  /**
- * Resets the step count for the next checkpoint. Must be called at each checkpoint.
- */
+  /** Resets the step count for the next checkpoint. Must be called at each checkpoint. */
   void reset() {
     stepsLeft = NOT_BEGUN;
   }

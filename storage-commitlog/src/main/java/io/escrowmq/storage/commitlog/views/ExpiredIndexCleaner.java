@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes the rows of the queue index and the key index that refer only to deleted messages. A pass
  * starts whenever an eighth of the log has been replaced, and proceeds in bounded steps.
- * 
- * <p>The rows are deleted on the caller's thread, not on the engine thread. That is safe across a crash: a queue's minimum offset is raised before its rows are deleted, so any checkpoint that contains the deletion also contains the raised offset. One thread at a time.
+ *
+ * <p>The rows are deleted on the caller's thread, not on the engine thread. That is safe across a
+ * crash: a queue's minimum offset is raised before its rows are deleted, so any checkpoint that
+ * contains the deletion also contains the raised offset. One thread at a time.
  */
 public final class ExpiredIndexCleaner {
 
@@ -44,7 +46,7 @@ public final class ExpiredIndexCleaner {
   public ExpiredIndexCleaner(LogViews views, boolean sizeLimited) {
     this.store = views.store();
     this.queues = views.queuesView();
-    this.deletions = store.newRows();
+    this.deletions = store.newWriteBatch();
     this.sizeLimited = sizeLimited;
   }
 

@@ -75,8 +75,9 @@ final class HoldBuffer {
   }
 
   /**
- * Passes holds to {@code database} for writing: either all buffered holds, or the oldest ones in excess of {@link #MAX_HOLDS}. This is the second step of publishing.
- */
+   * Passes holds to {@code database} for writing: either all buffered holds, or the oldest ones in
+   * excess of {@link #MAX_HOLDS}. This is the second step of publishing.
+   */
   void evict(boolean all, BiConsumer<HoldId, HoldRow> database) {
     int stay = all ? 0 : MAX_HOLDS;
     while (oldestFirst.size() > stay) {

@@ -41,8 +41,9 @@ final class HoldPage {
   }
 
   /**
- * Adds a hold from memory, unless it is outside the range or sorts after a full page. The page is trimmed after each call, because the caller offers all buffered holds, which may be thousands.
- */
+   * Adds a hold from memory, unless it is outside the range or sorts after a full page. The page is
+   * trimmed after each call, because the caller offers all buffered holds, which may be thousands.
+   */
   void buffered(HoldEntry entry) {
     byte[] key = order.apply(entry);
     if (Arrays.compareUnsigned(key, from) < 0 || Arrays.compareUnsigned(key, last()) >= 0) {

@@ -11,7 +11,8 @@ import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.ByteBuffer;
 
 /**
- * The index row of a held message that is not decided yet. The message itself is in the log. The key hashes enter the key index when the message is released.
+ * The index row of a held message that is not decided yet. The message itself is in the log. The
+ * key hashes enter the key index when the message is released.
  */
 public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
 

@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * The index of held messages (half messages, delayed messages and retries), and of the decisions that ended earlier holds. Lookups are thread-safe; only the sequencer makes changes.
+ * The index of held messages (half messages, delayed messages and retries), and of the decisions
+ * that ended earlier holds. Lookups are thread-safe; only the sequencer makes changes.
  */
 public final class HoldsView {
 
@@ -47,7 +48,7 @@ public final class HoldsView {
   /** Counts the holds of a kind in the database, so that lookups can skip kinds without rows. */
   private static final class StoredHoldCount {
     private final AtomicLong rows = new AtomicLong();
-    private long leaving;
+    private long pendingDeletions;
   }
 
   HoldsView(ViewStore store) {
@@ -260,8 +261,9 @@ public final class HoldsView {
   }
 
   /**
- * Makes the new holds and decisions visible to readers, and adds the holds that are evicted from memory to the write batch; see {@link HoldBuffer}.
- */
+   * Makes the new holds and decisions visible to readers, and adds the holds that are evicted from
+   * memory to the write batch; see {@link HoldBuffer}.
+   */
   void beforeWrite(ViewWriteBatch viewWriteBatch) {
     buffered.publishNew();
     decisions.generations().current().publish();
@@ -269,19 +271,21 @@ public final class HoldsView {
   }
 
   /**
- * Removes evicted and decided holds from memory. Must be called after the write batch has reached the database.
- */
+   * Removes evicted and decided holds from memory. Must be called after the write batch has reached
+   * the database.
+   */
   void afterWrite() {
     buffered.removeOld();
     for (StoredHoldCount kind : storedHoldCount.values()) {
-      kind.rows.addAndGet(-kind.leaving);
-      kind.leaving = 0;
+      kind.rows.addAndGet(-kind.pendingDeletions);
+      kind.pendingDeletions = 0;
     }
   }
 
   /**
- * Adds all holds and hold counts that exist only in memory to the write batch. All staged changes must have been published.
- */
+   * Adds all holds and hold counts that exist only in memory to the write batch. All staged changes
+   * must have been published.
+   */
   void checkpoint(ViewWriteBatch viewWriteBatch) {
     buffered.evict(true, (id, row) -> put(id, row, viewWriteBatch));
     counts.forEach((group, count) -> {
@@ -306,9 +310,7 @@ public final class HoldsView {
     DecisionBuffer.store(buffered, order, decidedIdFilter, sink);
   }
 
-  /**
- * Drops the buffered decisions that a background flush has finished writing to the database.
- */
+  /** Drops the buffered decisions that a background flush has finished writing to the database. */
   void dropSealedDecisions(ViewWriteBatch viewWriteBatch) {
     decisions.dropSealed((id, old) -> deleteStored(id, old, viewWriteBatch));
   }
@@ -341,8 +343,9 @@ public final class HoldsView {
   }
 
   /**
- * Shrinks the {@link DecidedIdFilter}. Must be called only after all decisions before the time have been deleted from the database.
- */
+   * Shrinks the {@link DecidedIdFilter}. Must be called only after all decisions before the time
+   * have been deleted from the database.
+   */
   void onDecisionsDeleted(long beforeMs) {
     if (decidedIdFilter.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
       decidedIdFilter.dropBefore(beforeMs);
@@ -366,13 +369,11 @@ public final class HoldsView {
     if (!decisions.add(id, decision)) {
       decidedIdFilter.add(id, decision.decidedAtMs());
       viewWriteBatch.put(ViewFamily.DECIDED, RowKeys.id(id), decision.encode(DISCARDED));
-      viewWriteBatch.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(decision.decidedAtMs(), id));
+      viewWriteBatch.putKey(ViewFamily.DECIDED_AT, RowKeys.decidedAt(decision.decidedAtMs(), id));
     }
   }
 
-  /**
- * Stages the removal of a hold that was released or discarded, and stores the decision.
- */
+  /** Stages the removal of a hold that was released or discarded, and stores the decision. */
   void decide(HoldId id, HoldRow row, HoldDecision decision, ViewWriteBatch viewWriteBatch) {
     if (buffered.contains(id)) {
       buffered.remove(id);
@@ -390,13 +391,13 @@ public final class HoldsView {
     stored(kind).rows.incrementAndGet();
     viewWriteBatch.put(ViewFamily.HOLDS, RowKeys.ofKind(kind, id), row.encode());
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
-      viewWriteBatch.mark(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
+      viewWriteBatch.putKey(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
     }
   }
 
   private void delete(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {
     HoldKind kind = row.entry().kind();
-    stored(kind).leaving++;
+    stored(kind).pendingDeletions++;
     viewWriteBatch.delete(ViewFamily.HOLDS, RowKeys.ofKind(kind, id));
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
       viewWriteBatch.delete(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));

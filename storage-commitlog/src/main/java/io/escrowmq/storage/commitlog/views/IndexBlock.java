@@ -38,8 +38,9 @@ final class IndexBlock {
   }
 
   /**
- * Returns the block in which a queue starts at the given offset. The earlier offsets of the block have no messages, and get entries of zeros.
- */
+   * Returns the block in which a queue starts at the given offset. The earlier offsets of the block
+   * have no messages, and get entries of zeros.
+   */
   static IndexBlock empty(long offset) {
     int unused = (int) (offset - startOf(offset));
     long[] words = new long[Math.max(INITIAL_SPANS, unused) * LONGS];

@@ -33,8 +33,9 @@ public final class KeyIndex {
   private static final int MAX_BUFFERED_ROWS = 1 << 20;
 
   /**
- * Keys that are written as one database row each are sorted first if there are at least this many. For fewer keys, sorting the whole buffer takes longer than inserting them unsorted.
- */
+   * Keys that are written as one database row each are sorted first if there are at least this
+   * many. For fewer keys, sorting the whole buffer takes longer than inserting them unsorted.
+   */
   private static final int MIN_SORTED_ROWS = 16_384;
 
   /** The order of search results: the latest day first, and byte order within a day. */
@@ -119,7 +120,7 @@ public final class KeyIndex {
     for (int i = 0; i < visible.keys().size(); i++) {
       long hash = visible.keys().hash(i);
       if (buffered.current().isFull()) {
-        rows.mark(ViewFamily.KEYS, key(hash, visible.storeTimeMs(), visible.position()));
+        rows.putKey(ViewFamily.KEYS, key(hash, visible.storeTimeMs(), visible.position()));
       } else {
         buffered.current().add(hash, hash, visible.storeTimeMs(), visible.position());
       }
@@ -131,14 +132,15 @@ public final class KeyIndex {
   }
 
   /**
- * Writes buffered keys to the database. One thread at a time.
- * 
- * @param packed whether to combine many keys in one row where possible; see {@link KeyRowFormat#PACKED}
- */
+   * Writes buffered keys to the database. One thread at a time.
+   *
+   * @param packed whether to combine many keys in one row where possible; see {@link
+   *     KeyRowFormat#PACKED}
+   */
   void store(RowBuffer keys, boolean packed, RowOrder order, RowSink sink) {
     IntConsumer plain =
         row ->
-            sink.mark(
+            sink.putKey(
                 ViewFamily.KEYS,
                 key(keys.get(row, HASH), keys.get(row, TIME), keys.get(row, POSITION)));
     if (!packed) {
@@ -200,8 +202,9 @@ public final class KeyIndex {
   }
 
   /**
- * Encodes an index entry as day, hash, inverted time and inverted position. Searches compare entries in this form, which is also the key of a {@link KeyRowFormat#PLAIN} row.
- */
+   * Encodes an index entry as day, hash, inverted time and inverted position. Searches compare
+   * entries in this form, which is also the key of a {@link KeyRowFormat#PLAIN} row.
+   */
   static byte[] key(long hash, long timeMs, long position) {
     return key(dayOf(timeMs), hash, timeMs, position);
   }

@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * The two row formats of the key index, in the column family {@code keys}. In both, a row key is a prefix that begins with
- * the day, followed by the inverted store time and the inverted position of the row's oldest entry.
- * Rows with the same prefix do not overlap in time, so byte order is search order.
+ * The two row formats of the key index, in the column family {@code keys}. In both, a row key is a
+ * prefix that begins with the day, followed by the inverted store time and the inverted position of
+ * the row's oldest entry. Rows with the same prefix do not overlap in time, so byte order is search
+ * order.
  */
 enum KeyRowFormat {
 

@@ -40,7 +40,7 @@ public final class LogViews implements AutoCloseable {
     this.keys = new KeyIndex(store);
     this.rowBufferDrainer = new RowBufferDrainer(store, keys, holdsView);
     this.dirtyQueueWriter = new DirtyQueueWriter(queuesView);
-    this.viewWriteBatch = store.newRows();
+    this.viewWriteBatch = store.newWriteBatch();
   }
 
   /**
@@ -84,8 +84,8 @@ public final class LogViews implements AutoCloseable {
   }
 
   /**
- * Returns how much data the leader's retention has declared expired; only for a replicated store.
- */
+   * Returns how much data the leader's retention has declared expired; only for a replicated store.
+   */
   public ViewEffect.Expired lastExpired() {
     return lastExpired;
   }
@@ -137,7 +137,7 @@ public final class LogViews implements AutoCloseable {
         stageVisible(released.visible());
         ViewEffect.Visible visible = released.visible();
         if (segmentOf.applyAsLong(visible.position()) > visible.body().position()) {
-          viewWriteBatch.mark(ViewFamily.BODIES, bodyKey(visible));
+          viewWriteBatch.putKey(ViewFamily.BODIES, bodyKey(visible));
         }
       }
       case ViewEffect.Discarded discarded ->
@@ -164,7 +164,7 @@ public final class LogViews implements AutoCloseable {
         long uid = moved.queue().uid();
         viewWriteBatch.delete(
             ViewFamily.BODIES, ViewKeys.body(moved.fromPosition(), uid, moved.offset()));
-        viewWriteBatch.mark(
+        viewWriteBatch.putKey(
             ViewFamily.BODIES, ViewKeys.body(moved.body().position(), uid, moved.offset()));
       }
     }
@@ -201,21 +201,21 @@ public final class LogViews implements AutoCloseable {
   }
 
   /**
- * Moves the buffered rows to the database in the background, and then the changed queues in short
- * steps. All staged changes must have been published.
- * 
- * @return false if a checkpoint would still be slow; call again later
- */
+   * Moves the buffered rows to the database in the background, and then the changed queues in short
+   * steps. All staged changes must have been published.
+   *
+   * @return false if a checkpoint would still be slow; call again later
+   */
   public boolean isReadyForCheckpoint() {
     return rowBufferDrainer.advance(viewWriteBatch) && dirtyQueueWriter.advance(viewWriteBatch);
   }
 
   /**
- * Writes the in-memory state to the database and starts a flush. All staged changes must have been published. The log
- * must be durable up to the checkpoint's position.
- * 
- * @param wait whether to return only when the files are written
- */
+   * Writes the in-memory state to the database and starts a flush. All staged changes must have
+   * been published. The log must be durable up to the checkpoint's position.
+   *
+   * @param wait whether to return only when the files are written
+   */
   public void checkpoint(Checkpoint checkpoint, boolean wait) {
     rowBufferDrainer.complete(viewWriteBatch);
     queuesView.checkpoint(viewWriteBatch);

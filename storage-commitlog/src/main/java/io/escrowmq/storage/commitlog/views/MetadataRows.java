@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 
 /**
- * Reads and writes the named numbers in the views' database, such as the position of the last checkpoint. Stateless.
+ * Reads and writes the named numbers in the views' database, such as the position of the last
+ * checkpoint. Stateless.
  */
 final class MetadataRows {
 

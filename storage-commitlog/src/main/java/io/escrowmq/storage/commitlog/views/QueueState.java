@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one queue: its bounds, and the index entries of its last, incomplete block.
- * 
- * <p>The state exists in three versions: as the sequencer has assigned offsets, as staged once those batches are durable, and as published to readers. Other threads may read only the published version.
+ *
+ * <p>The state exists in three versions: as the sequencer has assigned offsets, as staged once
+ * those batches are durable, and as published to readers. Other threads may read only the published
+ * version.
  */
 public final class QueueState {
 
@@ -145,8 +147,9 @@ public final class QueueState {
   }
 
   /**
- * Records that the queue has staged changes that readers cannot see yet, and returns whether it had none before.
- */
+   * Records that the queue has staged changes that readers cannot see yet, and returns whether it
+   * had none before.
+   */
   boolean makeTouched() {
     boolean first = !touched;
     touched = true;
@@ -177,8 +180,9 @@ public final class QueueState {
   }
 
   /**
- * Makes the staged state visible to readers. The index blocks that were filled since the last call must already be in the database, because only the last block stays in memory.
- */
+   * Makes the staged state visible to readers. The index blocks that were filled since the last
+   * call must already be in the database, because only the last block stays in memory.
+   */
   void publish() {
     touched = false;
     tail = staged;

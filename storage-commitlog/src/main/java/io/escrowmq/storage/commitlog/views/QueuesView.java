@@ -107,8 +107,10 @@ public final class QueuesView {
   }
 
   /**
- * Returns one index entry for each log record, starting at {@code from} and ending before {@code to} or at the end of the index block. A record batch has a single entry, for its first message within that range.
- */
+   * Returns one index entry for each log record, starting at {@code from} and ending before {@code
+   * to} or at the end of the index block. A record batch has a single entry, for its first message
+   * within that range.
+   */
   public List<IndexEntry> entries(QueueState queue, long from, long to) {
     IndexBlock block = block(queue, from);
     List<IndexEntry> entries = new ArrayList<>();
@@ -248,8 +250,9 @@ public final class QueuesView {
   }
 
   /**
- * Takes back the offsets that were assigned to batches that never became durable. All staged changes must have been published.
- */
+   * Takes back the offsets that were assigned to batches that never became durable. All staged
+   * changes must have been published.
+   */
   public void resetToApplied() {
     for (QueueState queue : byName.values()) {
       queue.resetToApplied();

@@ -27,8 +27,9 @@ final class RowBuffer {
   private final long[][] chunks;
 
   /**
- * The hash table: for each slot, the number of its newest row plus one. The table is split into parts, because allocating one large array can trigger a collection of the whole heap.
- */
+   * The hash table: for each slot, the number of its newest row plus one. The table is split into
+   * parts, because allocating one large array can trigger a collection of the whole heap.
+   */
   private final AtomicIntegerArray[] newest;
 
   private final int hashShift;

@@ -9,9 +9,11 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves buffered keys and decisions from memory to the database, which takes a second for a few hundred thousand rows, unless many keys are packed into one row. Most rows are moved in the background before a
- * checkpoint, so that the checkpoint itself is short. This has no effect on durability until the
- * database is flushed. Confined to the sequencer, except for the worker thread.
+ * Moves buffered keys and decisions from memory to the database, which takes a second for a few
+ * hundred thousand rows, unless many keys are packed into one row. Most rows are moved in the
+ * background before a checkpoint, so that the checkpoint itself is short. This has no effect on
+ * durability until the database is flushed. Confined to the sequencer, except for the worker
+ * thread.
  */
 final class RowBufferDrainer implements AutoCloseable {
 
@@ -25,8 +27,10 @@ final class RowBufferDrainer implements AutoCloseable {
   private static final int MAX_ROUNDS = 3;
 
   /**
- * The minimum number of buffered keys for which a checkpoint packs many keys into one row (see {@link KeyRowFormat#PACKED}). With fewer keys, such rows would be nearly empty, and a search would have to scan them instead of finding its key directly.
- */
+   * The minimum number of buffered keys for which a checkpoint packs many keys into one row (see
+   * {@link KeyRowFormat#PACKED}). With fewer keys, such rows would be nearly empty, and a search
+   * would have to scan them instead of finding its key directly.
+   */
   static final int MIN_PACKED_KEYS = 8 * KeyRowFormat.SLOTS;
 
   private static final int ROWS_PER_WRITE = 512;
@@ -61,10 +65,11 @@ final class RowBufferDrainer implements AutoCloseable {
   }
 
   /**
- * Starts or continues moving the buffered rows. All staged changes of the views must have been published.
- * 
- * @return true if few rows are left, or the maximum number of rounds is reached
- */
+   * Starts or continues moving the buffered rows. All staged changes of the views must have been
+   * published.
+   *
+   * @return true if few rows are left, or the maximum number of rounds is reached
+   */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (running != null) {
       if (!running.isDone()) {
@@ -85,8 +90,9 @@ final class RowBufferDrainer implements AutoCloseable {
   }
 
   /**
- * Moves all buffered rows, on the caller's thread. All staged changes of the views must have been published.
- */
+   * Moves all buffered rows, on the caller's thread. All staged changes of the views must have been
+   * published.
+   */
   void complete(ViewWriteBatch viewWriteBatch) {
     finish(viewWriteBatch);
     RowBuffer lastKeys = keys.buffered().current();
@@ -154,7 +160,7 @@ final class RowBufferDrainer implements AutoCloseable {
     private int collected;
 
     RowStream(ViewStore store) {
-      this.viewWriteBatch = store.newRows();
+      this.viewWriteBatch = store.newWriteBatch();
     }
 
     @Override

@@ -57,8 +57,9 @@ final class RowGenerations {
   }
 
   /**
- * Returns the current generation and, if there is one, the generation that is being flushed. Their rows stay readable even after they are flushed.
- */
+   * Returns the current generation and, if there is one, the generation that is being flushed.
+   * Their rows stay readable even after they are flushed.
+   */
   List<RowBuffer> both() {
     // With the opposite read order, a row that is sealed between the two reads could be missed.
     RowBuffer first = current;

@@ -9,7 +9,7 @@ interface RowSink {
   void put(ViewFamily family, byte[] key, byte[] value);
 
   /** Puts a row without a value. */
-  default void mark(ViewFamily family, byte[] key) {
+  default void putKey(ViewFamily family, byte[] key) {
     put(family, key, EMPTY_VALUE);
   }
 }

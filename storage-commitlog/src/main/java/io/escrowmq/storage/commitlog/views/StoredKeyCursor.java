@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class StoredKeyCursor implements KeyCursor {
 
   /**
- * The number of matching keys that one database scan collects. The scan finishes its current row, so it may collect more.
- */
+   * The number of matching keys that one database scan collects. The scan finishes its current row,
+   * so it may collect more.
+   */
   private static final int BATCH_SIZE = 64;
 
   /** The size of the inverted store time and position, with which every row key ends. */
@@ -67,8 +68,9 @@ final class StoredKeyCursor implements KeyCursor {
   }
 
   /**
- * Returns the row key at which the scan of the current day starts. On the first day of the search, this skips the rows that are entirely newer than the search's start.
- */
+   * Returns the row key at which the scan of the current day starts. On the first day of the
+   * search, this skips the rows that are entirely newer than the search's start.
+   */
   private byte[] firstRow(byte[] prefix) {
     if (day != KeyRowFormat.dayOf(from)) {
       return prefix;

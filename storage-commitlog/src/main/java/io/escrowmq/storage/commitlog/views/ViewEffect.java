@@ -6,9 +6,7 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.util.Optional;
 
-/**
- * The change that one log record makes to the views (the indexes derived from the log).
- */
+/** The change that one log record makes to the views (the indexes derived from the log). */
 public sealed interface ViewEffect {
 
   /**
@@ -39,8 +37,8 @@ public sealed interface ViewEffect {
   }
 
   /**
- * A new hold. If an expired decision for the same id is still stored, that decision is deleted.
- */
+   * A new hold. If an expired decision for the same id is still stored, that decision is deleted.
+   */
   record Held(HoldId id, HoldRow row, Optional<HoldDecision> replacedDecision)
       implements ViewEffect {}
 
@@ -62,8 +60,9 @@ public sealed interface ViewEffect {
   record QueueBegun(QueueState queue, long firstOffset) implements ViewEffect {}
 
   /**
- * A decision restored from another store. If an expired decision for the same id is still stored, that decision is deleted.
- */
+   * A decision restored from another store. If an expired decision for the same id is still stored,
+   * that decision is deleted.
+   */
   record DecisionRestored(HoldId id, HoldDecision decision, Optional<HoldDecision> replacedDecision)
       implements ViewEffect {}
 

@@ -45,8 +45,9 @@ public final class ViewExpiry {
   }
 
   /**
- * Visits the released messages whose body would be lost if the log before the position were deleted: the message was held before the position, and released at or after it.
- */
+   * Visits the released messages whose body would be lost if the log before the position were
+   * deleted: the message was held before the position, and released at or after it.
+   */
   public void releasedBefore(long position, ReleasedVisitor visitor) {
     store.scan(
         ViewFamily.BODIES,
@@ -68,7 +69,7 @@ public final class ViewExpiry {
    * Returns, for each queue with messages before the position, the first offset at or after the
    * position.
    */
-  public Map<QueueId, Long> minimums(long position) {
+  public Map<QueueId, Long> minOffsetsAt(long position) {
     Map<QueueId, Long> minimums = new HashMap<>();
     before(position).forEach((queue, expired) -> minimums.put(queue, expired.max()));
     return minimums;

@@ -234,7 +234,7 @@ public final class ViewStore implements AutoCloseable {
     }
   }
 
-  ViewWriteBatch newRows() {
+  ViewWriteBatch newWriteBatch() {
     return new ViewWriteBatch(this);
   }
 

@@ -25,7 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that frames survive encoding and decoding, and that every significant flipped bit is detected.
+ * Verifies that frames survive encoding and decoding, and that every significant flipped bit is
+ * detected.
  */
 class FrameCodecTest {
 

@@ -12,16 +12,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies the ring buffer's claims, wrap-around, capacity limit and closing, also with concurrent writers.
+ * Verifies the ring buffer's claims, wrap-around, capacity limit and closing, also with concurrent
+ * writers.
  */
 class FrameRingBufferTest {
 
   private static final int CAPACITY = 1 << 16;
   private static final Claim PADDING = new Claim(-1, -1, 0);
 
-  /**
- * An entry that a writer has published.
- */
+  /** An entry that a writer has published. */
   private record Claim(int writer, int number, int bytes) {}
 
   @Test

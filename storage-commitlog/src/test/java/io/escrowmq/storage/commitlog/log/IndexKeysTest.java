@@ -18,8 +18,8 @@ class IndexKeysTest {
   private static final char VALUE_END = 2;
 
   /**
- * The hashes are stored in the key index, so a change would break lookups of existing messages.
- */
+   * The hashes are stored in the key index, so a change would break lookups of existing messages.
+   */
   @ParameterizedTest
   @CsvSource({
     "orders, KEY, k-1, -5049607996623333387",

@@ -27,8 +27,9 @@ class LogSegmentsTest {
   @TempDir Path directory;
 
   /**
- * Servers that predate format version 3 open every entry that ends in ".seg", in the order of the names.
- */
+   * Servers that predate format version 3 open every entry that ends in ".seg", in the order of the
+   * names.
+   */
   @Test
   void aServerBeforeVersion3FailsAtTheMarkerAndPrintsItsName() throws IOException {
     open(Disk.real()).close();

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that a replica writes replicated frames and segments at their assigned positions.
- */
+/** Verifies that a replica writes replicated frames and segments at their assigned positions. */
 class ReplicaLogTest {
 
   private static final long STORE_ID = 77;

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Verifies which segment files are recycled, and that their old content is never read as valid data.
+ * Verifies which segment files are recycled, and that their old content is never read as valid
+ * data.
  */
 class SegmentRecyclingTest {
 
@@ -361,8 +362,9 @@ class SegmentRecyclingTest {
   }
 
   /**
- * Returns a frame of two puts, whose records are the same at any position. The frame states that the log before it was synced.
- */
+   * Returns a frame of two puts, whose records are the same at any position. The frame states that
+   * the log before it was synced.
+   */
   private ByteBuffer frame(long position, String value) {
     FramePlan plan =
         new FramePlan(

@@ -5,16 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/**
- * Operations on the directories of members.
- */
+/** Operations on the directories of members. */
 final class GroupFiles {
 
   private GroupFiles() {}
 
-  /**
- * Copies a directory recursively, without hard links.
- */
+  /** Copies a directory recursively, without hard links. */
   static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> all = Files.walk(from)) {
       for (Path file : all.toList()) {

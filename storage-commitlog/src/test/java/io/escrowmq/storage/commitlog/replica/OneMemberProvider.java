@@ -15,9 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class OneMemberProvider implements StorageProvider {
 
   /**
- * The committed entries by directory. They outlive a closed store, as they would on other members.
- */
-  private static final Map<Path, AgreedEntries> AGREED = new ConcurrentHashMap<>();
+   * The committed entries by directory. They outlive a closed store, as they would on other
+   * members.
+   */
+  private static final Map<Path, InMemoryRaftLog> AGREED = new ConcurrentHashMap<>();
 
   private final CommitLogStorageProvider commitLog = new CommitLogStorageProvider();
 
@@ -43,10 +44,10 @@ public final class OneMemberProvider implements StorageProvider {
 
   @Override
   public Storage open(StorageSettings settings, StorageContext context) {
-    AgreedEntries entries =
+    InMemoryRaftLog entries =
         AGREED.computeIfAbsent(
-            settings.directory().toAbsolutePath(), directory -> new AgreedEntries());
-    Member member = new Member(settings, context, entries, proposer -> {});
+            settings.directory().toAbsolutePath(), directory -> new InMemoryRaftLog());
+    ReplicaFixture member = new ReplicaFixture(settings, context, entries, proposer -> {});
     boolean open = false;
     try {
       member.run(() -> takeOver(member.store(), entries));
@@ -61,11 +62,12 @@ public final class OneMemberProvider implements StorageProvider {
   }
 
   /**
- * Continues from the store's files alone. After a kill, or in a copied directory, the entries since the last checkpoint are not available in this process.
- */
-  private static void takeOver(ReplicaStore store, AgreedEntries entries) {
+   * Continues from the store's files alone. After a kill, or in a copied directory, the entries
+   * since the last checkpoint are not available in this process.
+   */
+  private static void takeOver(ReplicaStore store, InMemoryRaftLog entries) {
     ReplicaCheckpoint last = store.lastCheckpoint();
-    List<AgreedEntries.Entry> since = entries.after(last.entry().index());
+    List<InMemoryRaftLog.Entry> since = entries.after(last.entry().index());
     boolean known =
         !since.isEmpty()
             && since.getFirst().piece().from() == last.end()

@@ -3,15 +3,13 @@ package io.escrowmq.storage.commitlog.replica;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * A member's store that also closes the member when it is closed.
- */
+/** A member's store that also closes the member when it is closed. */
 final class OneMemberStorage extends ForwardingStorage {
 
-  private final Member member;
+  private final ReplicaFixture member;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  OneMemberStorage(Member member) {
+  OneMemberStorage(ReplicaFixture member) {
     super(member.store().storage());
     this.member = member;
   }

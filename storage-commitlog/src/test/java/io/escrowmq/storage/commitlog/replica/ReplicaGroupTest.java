@@ -12,7 +12,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.copy.CopyFigures;
-import io.escrowmq.storage.commitlog.replica.Member.Fault;
+import io.escrowmq.storage.commitlog.replica.ReplicaFixture.Fault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that all members end up with the same log and views, despite leader changes and failed proposals.
+ * Verifies that all members end up with the same log and views, despite leader changes and failed
+ * proposals.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaGroupTest {
@@ -34,8 +35,8 @@ class ReplicaGroupTest {
 
   @Test
   void followersHaveWhatTheLeaderDecided() {
-    try (Group group = new Group(directory, 3)) {
-      new Work(1).write(group.storage(), 600);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 3)) {
+      new RandomWorkload(1).write(group.storage(), 600);
       CopyFigures figures = group.compare();
       assertThat(figures.messages()).isPositive();
       assertThat(figures.holds()).isPositive();
@@ -47,8 +48,8 @@ class ReplicaGroupTest {
 
   @Test
   void followersGoOnAfterARestart() {
-    try (Group group = new Group(directory, 2)) {
-      Work work = new Work(2);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      RandomWorkload work = new RandomWorkload(2);
       work.write(group.storage(), 200);
       group.member(1).catchUp();
       group.restart(1);
@@ -62,14 +63,17 @@ class ReplicaGroupTest {
 
   @Test
   void theNextLeaderGoesOnInTheMiddleOfWrites() {
-    try (Group group = new Group(directory, 3)) {
-      Work work = new Work(3);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 3)) {
+      RandomWorkload work = new RandomWorkload(3);
       List<WriteReceipt> acknowledged = new ArrayList<>();
       for (int round = 1; round <= 9; round++) {
         List<CompletableFuture<WriteReceipt>> receipts = new ArrayList<>();
         Storage storage = group.storage();
         for (int i = 0; i < 60; i++) {
-          WriteBatch batch = i % 2 == 0 ? work.next() : WriteBatch.of(Work.append(Work.ORDERS, 99));
+          WriteBatch batch =
+              i % 2 == 0
+                  ? work.next()
+                  : WriteBatch.of(RandomWorkload.append(RandomWorkload.ORDERS, 99));
           receipts.add(storage.write(batch).toCompletableFuture());
         }
         group.elect(round % 3);
@@ -93,7 +97,7 @@ class ReplicaGroupTest {
     int answered = 0;
     for (int i = 0; i < receipts.size(); i++) {
       try {
-        WriteReceipt receipt = Work.await(receipts.get(i));
+        WriteReceipt receipt = RandomWorkload.await(receipts.get(i));
         if (i % 2 == 1) {
           acknowledged.add(receipt);
         }
@@ -107,23 +111,24 @@ class ReplicaGroupTest {
 
   @Test
   void nothingIsLeftOfARefusedProposal() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       decideInVain(group, Fault.REFUSED);
     }
   }
 
   @Test
   void nothingIsLeftOfALostProposal() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       decideInVain(group, Fault.LOST_SILENTLY);
     }
   }
 
   /**
- * Lets the leader sequence writes that are never committed (a new queue, row, hold and more). They must leave no trace, so that the same writes can succeed later.
- */
-  private static void decideInVain(Group group, Fault fault) {
-    Work work = new Work(4);
+   * Lets the leader sequence writes that are never committed (a new queue, row, hold and more).
+   * They must leave no trace, so that the same writes can succeed later.
+   */
+  private static void decideInVain(ReplicaGroupFixture group, Fault fault) {
+    RandomWorkload work = new RandomWorkload(4);
     work.write(group.storage(), 50);
     Storage storage = group.storage();
     long before = group.leader().store().end();
@@ -134,11 +139,13 @@ class ReplicaGroupTest {
         .atMost(Duration.ofMinutes(1))
         .until(() -> write(storage, "new", "3").isCompletedExceptionally());
     group.elect(0);
-    assertThatThrownBy(() -> Work.await(first)).isInstanceOf(StorageException.Fenced.class);
-    assertThatThrownBy(() -> Work.await(second)).isInstanceOf(StorageException.Fenced.class);
+    assertThatThrownBy(() -> RandomWorkload.await(first))
+        .isInstanceOf(StorageException.Fenced.class);
+    assertThatThrownBy(() -> RandomWorkload.await(second))
+        .isInstanceOf(StorageException.Fenced.class);
     assertThat(group.leader().store().end()).isEqualTo(before);
     assertThat(group.storage().log().bounds(queue("new")).max()).isZero();
-    WriteReceipt again = Work.await(write(group.storage(), "new", "4"));
+    WriteReceipt again = RandomWorkload.await(write(group.storage(), "new", "4"));
     assertThat(again.outcome(0).queueOffset()).isZero();
     assertThat(again.outcome(1).result()).isEqualTo(Outcome.Result.APPLIED);
     work.write(group.storage(), 50);
@@ -147,38 +154,42 @@ class ReplicaGroupTest {
 
   @Test
   void aProposalWithoutNewsMayHaveHappened() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       group.leader().expect(Fault.AGREED_SILENTLY);
       CompletableFuture<WriteReceipt> write = write(group.storage(), "new", "1");
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !leads(group));
       group.leader().catchUp();
-      assertThat(Work.await(write).outcome(0).queueOffset()).isZero();
+      assertThat(RandomWorkload.await(write).outcome(0).queueOffset()).isZero();
       group.elect(1);
-      assertThat(Work.await(write(group.storage(), "new", "2")).outcome(0).queueOffset()).isOne();
+      assertThat(RandomWorkload.await(write(group.storage(), "new", "2")).outcome(0).queueOffset())
+          .isOne();
       group.compare();
     }
   }
 
   @Test
   void aWriteWithoutNewsIsAnsweredAfterAWhile() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       Storage storage = group.storage();
-      Work.await(write(storage, "former", "0")); // otherwise the next write might wait for the
-                                                 // leader's first chunk
+      RandomWorkload.await(
+          write(storage, "former", "0")); // otherwise the next write might wait for the
+      // leader's first chunk
       group.leader().connect(false);
       CompletableFuture<WriteReceipt> write = write(storage, "new", "1");
       group.leader().run(() -> group.member(0).store().follow());
       assertThat(write).isNotDone();
       group.time().advanceMs(3_000);
-      assertThatThrownBy(() -> Work.await(write)).isInstanceOf(StorageException.Unavailable.class);
+      assertThatThrownBy(() -> RandomWorkload.await(write))
+          .isInstanceOf(StorageException.Unavailable.class);
       group.member(0).connect(true);
       group.elect(1);
-      assertThat(Work.await(write(group.storage(), "new", "2")).outcome(0).queueOffset()).isOne();
+      assertThat(RandomWorkload.await(write(group.storage(), "new", "2")).outcome(0).queueOffset())
+          .isOne();
       group.compare();
     }
   }
 
-  private static boolean leads(Group group) {
+  private static boolean leads(ReplicaGroupFixture group) {
     return !write(group.storage(), "probe", "p").isCompletedExceptionally();
   }
 
@@ -190,9 +201,9 @@ class ReplicaGroupTest {
     return storage
         .write(
             WriteBatch.of(
-                Work.append(queue(topic), 10),
-                Work.put(key, "v"),
-                new Mutation.Delete(Work.TABLE, Bytes.utf8("nothing"))))
+                RandomWorkload.append(queue(topic), 10),
+                RandomWorkload.put(key, "v"),
+                new Mutation.Delete(RandomWorkload.TABLE, Bytes.utf8("nothing"))))
         .toCompletableFuture();
   }
 }

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that all members expire the same data as the leader, at the same log position.
- */
+/** Verifies that all members expire the same data as the leader, at the same log position. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaRetentionTest {
 
@@ -34,21 +32,21 @@ class ReplicaRetentionTest {
 
   @Test
   void membersForgetTheSame() {
-    try (Group group = new Group(directory, 3)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 3)) {
       fill(group);
       group.time().advance(Duration.ofHours(2));
-      new Work(1).write(group.storage(), 20);
+      new RandomWorkload(1).write(group.storage(), 20);
       group.compare();
 
       retain(group, 1);
       assertThat(firstPosition(group, 1)).as("only the leader decides").isZero();
       retain(group, 0);
-      QueueBounds bounds = group.storage().log().bounds(Work.ORDERS);
+      QueueBounds bounds = group.storage().log().bounds(RandomWorkload.ORDERS);
       assertThat(bounds.min()).isPositive();
       assertThat(firstPosition(group, 0)).isPositive();
       group.compare();
       for (int member = 1; member < 3; member++) {
-        assertThat(group.member(member).store().reads().log().bounds(Work.ORDERS))
+        assertThat(group.member(member).store().reads().log().bounds(RandomWorkload.ORDERS))
             .isEqualTo(bounds);
         retain(group, member);
         assertThat(firstPosition(group, member)).isEqualTo(firstPosition(group, 0));
@@ -57,16 +55,16 @@ class ReplicaRetentionTest {
       group.restart(2);
       group.elect(2);
       assertThat(group.storage().escrow().status(HELD)).isEqualTo(HoldStatus.HELD);
-      new Work(2).write(group.storage(), 20);
+      new RandomWorkload(2).write(group.storage(), 20);
       group.compare();
     }
   }
 
   @Test
   void decisionsAreForgottenEverywhere() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       fill(group);
-      Work.write(group.storage(), hold(DECIDED), new Mutation.Release(DECIDED));
+      RandomWorkload.write(group.storage(), hold(DECIDED), new Mutation.Release(DECIDED));
       group.member(0).run(() -> group.member(0).store().checkpoint());
       group.member(1).catchUp();
       group.member(1).run(() -> group.member(1).store().checkpoint());
@@ -80,7 +78,7 @@ class ReplicaRetentionTest {
       group.elect(1);
       retain(group, 1);
       assertThat(group.storage().escrow().status(DECIDED)).isEqualTo(HoldStatus.UNKNOWN);
-      assertThat(Work.write(group.storage(), hold(DECIDED)).outcome(0).result())
+      assertThat(RandomWorkload.write(group.storage(), hold(DECIDED)).outcome(0).result())
           .isEqualTo(Outcome.Result.APPLIED);
       group.compare();
     }
@@ -88,15 +86,15 @@ class ReplicaRetentionTest {
 
   @Test
   void readersOfAnEarlierTermDoNotLiftTheGuard() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       fill(group);
-      Work.write(group.storage(), RetentionGuard.require("test"));
+      RandomWorkload.write(group.storage(), RetentionGuard.require("test"));
       var _ = group.member(0).termStorage().maintenance().readBy(new ReadersThatKeepUp());
       group.elect(1);
       group.elect(0);
       retain(group, 0);
       group.time().advance(Duration.ofHours(2));
-      new Work(1).write(group.storage(), 20);
+      new RandomWorkload(1).write(group.storage(), 20);
       retain(group, 0);
       assertThat(firstPosition(group, 0)).isZero();
 
@@ -106,28 +104,29 @@ class ReplicaRetentionTest {
     }
   }
 
-  private static void fill(Group group) {
-    Work.write(group.storage(), hold(HELD));
+  private static void fill(ReplicaGroupFixture group) {
+    RandomWorkload.write(group.storage(), hold(HELD));
     for (int i = 0; i < MESSAGES; i++) {
-      Work.write(group.storage(), Work.append(Work.ORDERS, MESSAGE_BYTES));
+      RandomWorkload.write(
+          group.storage(), RandomWorkload.append(RandomWorkload.ORDERS, MESSAGE_BYTES));
     }
   }
 
   private static Mutation hold(HoldId id) {
     return new Mutation.Hold(
         id,
-        Work.ORDERS,
-        SampleMessages.message(Work.ORDERS, "held"),
+        RandomWorkload.ORDERS,
+        SampleMessages.message(RandomWorkload.ORDERS, "held"),
         HoldKind.TRANSACTION,
         5,
         Bytes.EMPTY);
   }
 
-  private static void retain(Group group, int member) {
+  private static void retain(ReplicaGroupFixture group, int member) {
     group.member(member).store().storage().maintenance().retain();
   }
 
-  private static long firstPosition(Group group, int member) {
+  private static long firstPosition(ReplicaGroupFixture group, int member) {
     return SegmentFiles.firstPosition(group.directory(member));
   }
 }

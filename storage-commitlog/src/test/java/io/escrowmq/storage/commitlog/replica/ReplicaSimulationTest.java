@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs random simulations of three members: leaders change, proposals are refused or lost, members restart and
- * lose power. {@code escrowmq.seed} repeats a simulation, and {@code escrowmq.replica.lives} sets their number.
+ * Runs random simulations of three members: leaders change, proposals are refused or lost, members
+ * restart and lose power. {@code escrowmq.seed} repeats a simulation, and {@code
+ * escrowmq.replica.lives} sets their number.
  */
 class ReplicaSimulationTest {
 
@@ -35,7 +36,8 @@ class ReplicaSimulationTest {
     long firstSeed = Seeds.seed("ReplicaSimulationTest");
     for (int life = 0; life < lives; life++) {
       long seed = firstSeed + life;
-      try (ReplicaLife members = new ReplicaLife(directory.resolve("life-" + life), seed)) {
+      try (ReplicaSimulation members =
+          new ReplicaSimulation(directory.resolve("life-" + life), seed)) {
         members.run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);

@@ -21,7 +21,7 @@ import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.commitlog.CommitLogEngine;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
-import io.escrowmq.storage.commitlog.replica.Member.Fault;
+import io.escrowmq.storage.commitlog.replica.ReplicaFixture.Fault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,9 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies which entries a single replica applies or skips, and how it recovers lost data.
- */
+/** Verifies which entries a single replica applies or skips, and how it recovers lost data. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaStoreTest {
 
@@ -49,8 +47,9 @@ class ReplicaStoreTest {
   @Test
   void unsyncedFramesThatAPowerCutTookComeAgain() throws IOException {
     FaultyDisk disk = new FaultyDisk(5);
-    try (Group group = new Group(directory, List.of(Disk.real(), disk))) {
-      Work work = new Work(5);
+    try (ReplicaGroupFixture group =
+        new ReplicaGroupFixture(directory, List.of(Disk.real(), disk))) {
+      RandomWorkload work = new RandomWorkload(5);
       for (int round = 0; round < 4; round++) {
         work.write(group.storage(), 150);
         group.member(1).catchUp();
@@ -70,24 +69,26 @@ class ReplicaStoreTest {
 
   @Test
   void recordBatchesAreRefusedUntilEveryMemberReadsThem() {
-    Message message = SampleMessages.sized(Work.ORDERS, 100);
+    Message message = SampleMessages.sized(RandomWorkload.ORDERS, 100);
     RecordBatchBuilder entries = RecordBatchBuilder.withOwnIds(message.bornTimeMs());
     for (int i = 0; i < 3; i++) {
       assertThat(entries.add(0, message.bornTimeMs(), "", message.body())).isTrue();
     }
     Mutation batch =
         new Mutation.Append(
-            Work.ORDERS, message.toBuilder().body(entries.build()).buildRecordBatch());
-    try (Group group = new Group(directory, 2)) {
+            RandomWorkload.ORDERS, message.toBuilder().body(entries.build()).buildRecordBatch());
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       group.leader().allowRecordBatches(false);
       Storage storage = group.storage();
       assertThat(storage.capabilities()).doesNotContain(Capability.RECORD_BATCHES);
-      assertThatThrownBy(() -> Work.write(storage, batch)).hasMessageContaining("RECORD_BATCHES");
+      assertThatThrownBy(() -> RandomWorkload.write(storage, batch))
+          .hasMessageContaining("RECORD_BATCHES");
 
       group.leader().allowRecordBatches(true);
-      Work.write(storage, batch);
+      RandomWorkload.write(storage, batch);
       group.compare();
-      assertThat(group.member(1).store().reads().log().bounds(Work.ORDERS).max()).isEqualTo(3);
+      assertThat(group.member(1).store().reads().log().bounds(RandomWorkload.ORDERS).max())
+          .isEqualTo(3);
       group.elect(1);
       assertThat(storage.capabilities()).contains(Capability.RECORD_BATCHES);
     }
@@ -96,11 +97,12 @@ class ReplicaStoreTest {
   @Test
   void aMemberWhoseDiskFailedTakesNothingMore() throws IOException {
     FaultyDisk disk = new FaultyDisk(12);
-    try (Group group = new Group(directory, List.of(Disk.real(), disk))) {
-      Work.write(group.storage(), Work.put("a", "1"));
+    try (ReplicaGroupFixture group =
+        new ReplicaGroupFixture(directory, List.of(Disk.real(), disk))) {
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
       group.member(1).catchUp();
       disk.fail(FaultyDisk.Call.WRITE, 1, FaultyDisk.Repeat.ONCE);
-      Work.write(group.storage(), Work.put("b", "2"));
+      RandomWorkload.write(group.storage(), RandomWorkload.put("b", "2"));
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() -> group.member(1).catchUp())
             .hasCauseInstanceOf(StorageException.Unavailable.class);
@@ -113,12 +115,12 @@ class ReplicaStoreTest {
   }
 
   /**
- * Unsynced data may be missing and is replicated again, but damage to synced data is an error.
- */
+   * Unsynced data may be missing and is replicated again, but damage to synced data is an error.
+   */
   @Test
   void damageToWhatWasSyncedIsAnError() throws IOException {
-    try (Group group = new Group(directory, 1)) {
-      new Work(10).write(group.storage(), 20);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1)) {
+      new RandomWorkload(10).write(group.storage(), 20);
       long end = group.member(0).store().end();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
@@ -136,14 +138,15 @@ class ReplicaStoreTest {
   }
 
   /**
- * The leader may have synced data that a follower has not, so frames must not state a synced position.
- */
+   * The leader may have synced data that a follower has not, so frames must not state a synced
+   * position.
+   */
   @Test
   void framesDoNotSayWhatWasSyncedElsewhere() {
-    try (Group group = new Group(directory, 1)) {
-      Work.write(group.storage(), Work.put("a", "1"));
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1)) {
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
       group.member(0).run(() -> group.member(0).store().checkpoint());
-      Work.write(group.storage(), Work.put("b", "2"));
+      RandomWorkload.write(group.storage(), RandomWorkload.put("b", "2"));
       LogChunk log = group.member(0).store().read(0, 1 << 20);
       assertThat(log.steps()).hasSize(2);
       ByteBuffer frames = ((LogChunk.Frames) log.steps().getLast()).bytes();
@@ -157,11 +160,11 @@ class ReplicaStoreTest {
 
   @Test
   void aPieceCountsInItsOwnEpochAndWhereTheLogEnds() {
-    try (Group group = new Group(directory, 1);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1);
         ReplicaStore other = ReplicaStore.open(settings("other"), StorageContext.system())) {
-      Work.write(group.storage(), Work.put("a", "1"));
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
       LogChunk first = piece(group, 0, 7);
-      Work.write(group.storage(), Work.put("b", "2"));
+      RandomWorkload.write(group.storage(), RandomWorkload.put("b", "2"));
       LogChunk second = piece(group, first.to(), 7);
 
       assertThat(other.apply(new EntryId(7, 1), second)).as("a gap").isFalse();
@@ -172,17 +175,17 @@ class ReplicaStoreTest {
       assertThat(other.apply(new EntryId(7, 4), first)).as("a piece that was").isFalse();
       assertThat(other.apply(new EntryId(7, 5), second)).isTrue();
       assertThat(other.end()).isEqualTo(second.to());
-      assertThat(other.reads().tables().get(Work.TABLE, Bytes.utf8("b"))).isPresent();
+      assertThat(other.reads().tables().get(RandomWorkload.TABLE, Bytes.utf8("b"))).isPresent();
     }
   }
 
   /** Entries before the first checkpoint are applied again, to a log that has gone on since. */
   @Test
   void whatWasSkippedOnceIsSkippedAgain() {
-    try (Group group = new Group(directory, 1)) {
-      Work.write(group.storage(), Work.put("a", "1"));
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1)) {
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
       LogChunk first = piece(group, 0, 1);
-      Work.write(group.storage(), Work.put("b", "2"));
+      RandomWorkload.write(group.storage(), RandomWorkload.put("b", "2"));
       LogChunk late = piece(group, first.to(), 1);
       LogChunk second = piece(group, first.to(), 2);
       StorageSettings settings = settings("other");
@@ -199,14 +202,15 @@ class ReplicaStoreTest {
 
   @Test
   void aLatePieceOfAnEarlierLeaderDisturbsNobody() {
-    try (Group group = new Group(directory, 2)) {
-      Work.write(group.storage(), Work.put("a", "1"));
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
       LogChunk late = piece(group, 0, 1);
       group.elect(1);
-      CompletableFuture<Void> answers = new Work(11).attempt(group.storage(), 50);
+      CompletableFuture<Void> answers = new RandomWorkload(11).attempt(group.storage(), 50);
       group.entries().add(late);
       assertThat(answers.join()).isNull();
-      assertThat(Work.write(group.storage(), Work.put("b", "2")).applied()).isTrue();
+      assertThat(RandomWorkload.write(group.storage(), RandomWorkload.put("b", "2")).applied())
+          .isTrue();
       group.compare();
     }
   }
@@ -219,11 +223,11 @@ class ReplicaStoreTest {
 
   @Test
   void aPieceOfAnotherStoreIsAnError() {
-    try (Group group = new Group(directory.resolve("a"), 1);
-        Group stranger = new Group(directory.resolve("b"), 1)) {
-      Work.write(group.storage(), Work.put("a", "1"));
-      Work.write(stranger.storage(), Work.put("a", "1"));
-      Work.write(stranger.storage(), Work.put("b", "2"));
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory.resolve("a"), 1);
+        ReplicaGroupFixture stranger = new ReplicaGroupFixture(directory.resolve("b"), 1)) {
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
+      RandomWorkload.write(stranger.storage(), RandomWorkload.put("a", "1"));
+      RandomWorkload.write(stranger.storage(), RandomWorkload.put("b", "2"));
       ReplicaStore store = group.member(0).store();
       LogChunk piece = piece(stranger, store.end(), 9);
       assertThatThrownBy(() -> store.apply(new EntryId(9, 100), piece))
@@ -234,69 +238,73 @@ class ReplicaStoreTest {
 
   @Test
   void aProposalBehindALostOneIsLostToo() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       Storage storage = group.storage();
       group.leader().expect(Fault.LOST_SILENTLY, Fault.NONE, Fault.NONE);
-      CompletableFuture<Void> answers = new Work(6).attempt(storage, 200);
+      CompletableFuture<Void> answers = new RandomWorkload(6).attempt(storage, 200);
       group.elect(1);
       var _ = answers.join();
-      new Work(7).write(group.storage(), 50);
+      new RandomWorkload(7).write(group.storage(), 50);
       group.compare();
     }
   }
 
   /**
- * A deposed leader's state may be stale, and a batch without effect has no frame whose replication would reveal that.
- */
+   * A deposed leader's state may be stale, and a batch without effect has no frame whose
+   * replication would reveal that.
+   */
   @Test
   void whoeverMayHaveBeenReplacedSaysNothingOfTheStore() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       Storage storage = group.storage();
-      Work.write(storage, Work.put("k", "1"));
-      Mutation absent = new Mutation.Require(Work.TABLE, Bytes.utf8("k"), Mutation.Require.ABSENT);
-      assertThat(Work.write(storage, absent, Work.put("k", "2")).applied()).isFalse();
+      RandomWorkload.write(storage, RandomWorkload.put("k", "1"));
+      Mutation absent =
+          new Mutation.Require(RandomWorkload.TABLE, Bytes.utf8("k"), Mutation.Require.ABSENT);
+      assertThat(RandomWorkload.write(storage, absent, RandomWorkload.put("k", "2")).applied())
+          .isFalse();
 
       group.member(0).connect(false);
-      assertThatThrownBy(() -> Work.write(storage, absent, Work.put("k", "2")))
+      assertThatThrownBy(() -> RandomWorkload.write(storage, absent, RandomWorkload.put("k", "2")))
           .isInstanceOf(StorageException.Fenced.class);
-      assertThatThrownBy(() -> Work.write(storage, new Mutation.Release(new HoldId(1, 1))))
+      assertThatThrownBy(
+              () -> RandomWorkload.write(storage, new Mutation.Release(new HoldId(1, 1))))
           .isInstanceOf(StorageException.Fenced.class);
-      assertThatThrownBy(() -> storage.tables().get(Work.TABLE, Bytes.utf8("k")))
+      assertThatThrownBy(() -> storage.tables().get(RandomWorkload.TABLE, Bytes.utf8("k")))
           .isInstanceOf(StorageException.Fenced.class);
-      assertThatThrownBy(() -> storage.log().bounds(Work.ORDERS))
+      assertThatThrownBy(() -> storage.log().bounds(RandomWorkload.ORDERS))
           .isInstanceOf(StorageException.Fenced.class);
       assertThatThrownBy(() -> storage.escrow().status(new HoldId(1, 1)))
           .isInstanceOf(StorageException.Fenced.class);
       group.member(0).connect(true);
-      assertThat(storage.tables().get(Work.TABLE, Bytes.utf8("k"))).isPresent();
+      assertThat(storage.tables().get(RandomWorkload.TABLE, Bytes.utf8("k"))).isPresent();
     }
   }
 
   /**
- * A broker from an earlier term does not know the writes that were made while another member led.
- */
+   * A broker from an earlier term does not know the writes that were made while another member led.
+   */
   @Test
   void aMemberThatLeadsAgainRefusesThoseWhoServedClientsBefore() {
-    try (Group group = new Group(directory, 2)) {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
       Storage before = group.leader().store().storage(group.entries().epoch());
-      Work.write(before, Work.put("k", "1"));
+      RandomWorkload.write(before, RandomWorkload.put("k", "1"));
       group.elect(0);
       Storage now = group.leader().store().storage(group.entries().epoch());
-      assertThatThrownBy(() -> Work.write(before, Work.put("k", "2")))
+      assertThatThrownBy(() -> RandomWorkload.write(before, RandomWorkload.put("k", "2")))
           .isInstanceOf(StorageException.Fenced.class)
           .hasMessageContaining("epoch");
-      assertThatThrownBy(() -> before.tables().get(Work.TABLE, Bytes.utf8("k")))
+      assertThatThrownBy(() -> before.tables().get(RandomWorkload.TABLE, Bytes.utf8("k")))
           .isInstanceOf(StorageException.Fenced.class);
-      Work.write(now, Work.put("k", "3"));
-      assertThat(now.tables().get(Work.TABLE, Bytes.utf8("k"))).isPresent();
+      RandomWorkload.write(now, RandomWorkload.put("k", "3"));
+      assertThat(now.tables().get(RandomWorkload.TABLE, Bytes.utf8("k"))).isPresent();
     }
   }
 
   @Test
   void aMemberThatIsFarBehindLoadsTheLog() {
-    try (Group group = new Group(directory, 1);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1);
         ReplicaStore late = ReplicaStore.open(settings("late"), group.context())) {
-      Work work = new Work(8);
+      RandomWorkload work = new RandomWorkload(8);
       work.write(group.storage(), 300);
       ReplicaStore leader = group.member(0).store();
       ReplicaCheckpoint[] manifest = new ReplicaCheckpoint[1];
@@ -306,17 +314,17 @@ class ReplicaStoreTest {
         late.load(leader.read(late.end(), 100_000));
       }
       late.loaded(manifest[0]);
-      for (AgreedEntries.Entry entry : group.entries().after(manifest[0].entry().index())) {
+      for (InMemoryRaftLog.Entry entry : group.entries().after(manifest[0].entry().index())) {
         assertThat(late.apply(entry.id(), entry.piece())).isTrue();
       }
-      Group.compare(leader, late);
+      ReplicaGroupFixture.compare(leader, late);
     }
   }
 
   @Test
   void anEmptyMemberBeginsWithTheFilesOfAnother() throws IOException {
-    try (Group group = new Group(directory, 1)) {
-      Work work = new Work(9);
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1)) {
+      RandomWorkload work = new RandomWorkload(9);
       work.write(group.storage(), 200);
       ReplicaStore leader = group.member(0).store();
       ReplicaCheckpoint[] manifest = new ReplicaCheckpoint[1];
@@ -330,10 +338,10 @@ class ReplicaStoreTest {
       try (ReplicaStore fresh = ReplicaStore.open(settings, group.context())) {
         assertThat(fresh.end()).isGreaterThan(manifest[0].end());
         fresh.loaded(manifest[0]);
-        for (AgreedEntries.Entry entry : group.entries().after(manifest[0].entry().index())) {
+        for (InMemoryRaftLog.Entry entry : group.entries().after(manifest[0].entry().index())) {
           assertThat(fresh.apply(entry.id(), entry.piece())).isTrue();
         }
-        Group.compare(leader, fresh);
+        ReplicaGroupFixture.compare(leader, fresh);
       }
     }
   }
@@ -367,10 +375,8 @@ class ReplicaStoreTest {
     }
   }
 
-  /**
- * Returns a member's log between two positions, as a chunk of the given epoch.
- */
-  private static LogChunk piece(Group group, long from, long epoch) {
+  /** Returns a member's log between two positions, as a chunk of the given epoch. */
+  private static LogChunk piece(ReplicaGroupFixture group, long from, long epoch) {
     LogChunk read = group.member(0).store().read(from, 1 << 20);
     return new LogChunk(read.storeId(), epoch, read.from(), read.to(), read.steps());
   }

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Reads and compares the segment files of members.
- */
+/** Reads and compares the segment files of members. */
 final class SegmentFiles {
 
   private static final int HEADER_BYTES = 4096;
@@ -20,8 +18,9 @@ final class SegmentFiles {
   private SegmentFiles() {}
 
   /**
- * Asserts that both logs have the same segments and frames, from the first position that both still have.
- */
+   * Asserts that both logs have the same segments and frames, from the first position that both
+   * still have.
+   */
   static void compare(Path first, Path second, long end) {
     long from = Math.max(firstPosition(first), firstPosition(second));
     List<Path> ours = used(first, from, end);

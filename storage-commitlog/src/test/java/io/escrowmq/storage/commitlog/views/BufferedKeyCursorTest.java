@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies searches for a key that very many messages share.
- */
+/** Verifies searches for a key that very many messages share. */
 class BufferedKeyCursorTest {
 
   private static final long HASH = 42;

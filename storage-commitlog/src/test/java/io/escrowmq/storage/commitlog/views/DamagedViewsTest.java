@@ -27,9 +27,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.TableProperties;
 
-/**
- * Verifies that damage to the files of the views is reported.
- */
+/** Verifies that damage to the files of the views is reported. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DamagedViewsTest {
 
@@ -38,9 +36,7 @@ class DamagedViewsTest {
 
   @TempDir Path directory;
 
-  /**
- * Without the repair before opening, RocksDB would loop forever on this manifest.
- */
+  /** Without the repair before opening, RocksDB would loop forever on this manifest. */
   @Test
   void aFlippedBitInTheManifestIsNoticed() throws IOException {
     ViewStore.open(directory).close();
@@ -57,9 +53,7 @@ class DamagedViewsTest {
         .hasMessageContaining("the views in");
   }
 
-  /**
- * If a read error were mistaken for an empty table, decisions could be reversed.
- */
+  /** If a read error were mistaken for an empty table, decisions could be reversed. */
   @Test
   void aLastRowThatCannotBeReadIsAnError() throws Exception {
     byte[] last = RowKeys.decidedAt(Long.MAX_VALUE, new HoldId(-1, -1));

@@ -15,16 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that the filter never misses a decided id, for any distribution of ids and after a restart.
+ * Verifies that the filter never misses a decided id, for any distribution of ids and after a
+ * restart.
  */
 class DecidedIdFilterTest {
 
   private static final int MANY = 12_000;
   private static final HoldDecision DECISION = new HoldDecision(true, 1, 5, 1_000);
 
-  /**
- * The distance between two ids whose leading timestamps are two milliseconds apart.
- */
+  /** The distance between two ids whose leading timestamps are two milliseconds apart. */
   private static final long STEP = 1L << 32;
 
   @TempDir Path directory;
@@ -85,8 +84,9 @@ class DecidedIdFilterTest {
   }
 
   /**
- * A deletion step resumes where the previous step ended, so an older decision stays until the next retention run.
- */
+   * A deletion step resumes where the previous step ended, so an older decision stays until the
+   * next retention run.
+   */
   @Test
   void aStepOfForgettingGoesOnWhereTheLastOneEnded() {
     try (LogViews views = LogViews.open(directory, at -> 0)) {

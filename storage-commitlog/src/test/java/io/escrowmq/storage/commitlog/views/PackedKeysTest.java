@@ -124,8 +124,8 @@ class PackedKeysTest {
     byte[] row =
         HexFormat.of()
             .parseHex("00004e1f" + "abcd000000000001" + "fffffe6dab2cce1f" + "ffffffffffffffbf");
-    ViewWriteBatch batch = views.store().newRows();
-    batch.mark(ViewFamily.KEYS, row);
+    ViewWriteBatch batch = views.store().newWriteBatch();
+    batch.putKey(ViewFamily.KEYS, row);
     batch.write();
     remember(new SearchPosition(MIDNIGHT_MS - 20_000, 0x40), COMMON);
     addMessages(MANY);

@@ -82,7 +82,7 @@ class ViewSpaceTest {
   @Test
   void deletedRowsAreCompactedAwayWithoutAFlush() throws IOException {
     try (ViewStore store = ViewStore.open(directory)) {
-      ViewWriteBatch batch = store.newRows();
+      ViewWriteBatch batch = store.newWriteBatch();
       byte[] value = new byte[ROW_BYTES];
       new Random(1).nextBytes(value);
       for (byte key = 0; key < 20; key++) {

@@ -39,9 +39,7 @@ class YoungViewsTest {
   private static final long START_MS = 20_000 * DAY_MS - 5_000;
   private static final int HASHES = 40;
 
-  /**
- * More rows than a checkpoint writes without the background flush.
- */
+  /** More rows than a checkpoint writes without the background flush. */
   private static final int MANY = 12_000;
 
   @TempDir Path directory;
@@ -173,8 +171,9 @@ class YoungViewsTest {
   }
 
   /**
- * Reuses the ids of expired decisions, which must delete those decisions from memory or from the database.
- */
+   * Reuses the ids of expired decisions, which must delete those decisions from memory or from the
+   * database.
+   */
   private void forgetSome(Random random) {
     List<HoldId> ids = List.copyOf(decisions.keySet());
     for (int i = 0; i < Math.min(3, ids.size()); i++) {

@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Remembers the buckets (table partitions) in which queue offsets were found, so that a read from a later offset
- * queries one table instead of all. Positions increase with a queue's offsets, so no later message
- * is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
+ * Remembers the buckets (table partitions) in which queue offsets were found, so that a read from a
+ * later offset queries one table instead of all. Positions increase with a queue's offsets, so no
+ * later message is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
  */
 public final class BucketFinder {
 

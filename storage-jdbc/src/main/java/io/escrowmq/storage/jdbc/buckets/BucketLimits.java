@@ -3,9 +3,10 @@ package io.escrowmq.storage.jdbc.buckets;
 import io.escrowmq.spi.storage.RetentionPolicy;
 
 /**
- * Determines the size of buckets (table partitions that retention drops as a whole): small enough that retention does not keep much more than it
- * should, and large enough that there are at most a few dozen buckets.
- * 
+ * Determines the size of buckets (table partitions that retention drops as a whole): small enough
+ * that retention does not keep much more than it should, and large enough that there are at most a
+ * few dozen buckets.
+ *
  * @param bucketBytes the configured size of a bucket's messages
  * @param policy the retention policy
  */
@@ -27,15 +28,17 @@ public record BucketLimits(long bucketBytes, RetentionPolicy policy) {
   }
 
   /**
- * Returns the age at which retention stops waiting to drop a whole bucket, and deletes the messages row by row.
- */
+   * Returns the age at which retention stops waiting to drop a whole bucket, and deletes the
+   * messages row by row.
+   */
   public long overdueMs() {
     return policy.maxAge().toMillis() + spanMs();
   }
 
   /**
- * Returns the store size at which retention stops waiting to drop a whole bucket, and deletes the oldest messages row by row.
- */
+   * Returns the store size at which retention stops waiting to drop a whole bucket, and deletes the
+   * oldest messages row by row.
+   */
   public long overdueBytes() {
     return policy.maxBytes() >= Long.MAX_VALUE / 2
         ? Long.MAX_VALUE

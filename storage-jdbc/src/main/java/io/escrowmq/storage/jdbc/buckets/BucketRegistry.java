@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The existing buckets (partitions of the message table) of a store, oldest first; the last one may still be unused. There are none
- * if the database has no partitions. Modified by the writer thread and read by any thread.
+ * The existing buckets (partitions of the message table) of a store, oldest first; the last one may
+ * still be unused. There are none if the database has no partitions. Modified by the writer thread
+ * and read by any thread.
  */
 public final class BucketRegistry {
 
@@ -50,8 +51,9 @@ public final class BucketRegistry {
   }
 
   /**
- * Records that messages were, or may have been, deleted individually, which invalidates every {@link BucketSummary} that was read before.
- */
+   * Records that messages were, or may have been, deleted individually, which invalidates every
+   * {@link BucketSummary} that was read before.
+   */
   public void deleted() {
     deletions.incrementAndGet();
   }
@@ -65,9 +67,7 @@ public final class BucketRegistry {
     return all.stream().filter(bucket -> bucket.contains(position)).findFirst();
   }
 
-  /**
- * Returns the oldest bucket if it receives no more messages.
- */
+  /** Returns the oldest bucket if it receives no more messages. */
   public Optional<JdbcBucket> oldestSealed(long lastPosition) {
     return all.stream().findFirst().filter(bucket -> bucket.isSealed(lastPosition));
   }

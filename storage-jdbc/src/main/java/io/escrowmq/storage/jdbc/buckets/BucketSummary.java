@@ -7,8 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The contents of a bucket that receives no more messages, counted before retention drops the bucket.
- * 
+ * The contents of a bucket that receives no more messages, counted before retention drops the
+ * bucket.
+ *
  * @param deletions the value of {@link BucketRegistry#deletions} when the messages were counted
  * @param messages the number of messages
  * @param bytes the total size of the messages

@@ -11,8 +11,9 @@ import org.jdbi.v3.core.Handle;
 public record BucketTables(Handle handle) {
 
   /**
- * How long creating or dropping a bucket waits for a table lock, in milliseconds. The writer runs these statements, so all sends wait as well.
- */
+   * How long creating or dropping a bucket waits for a table lock, in milliseconds. The writer runs
+   * these statements, so all sends wait as well.
+   */
   private static final int LOCK_TIMEOUT_MS = 200;
 
   /**
@@ -84,8 +85,10 @@ public record BucketTables(Handle handle) {
   }
 
   /**
- * Cancels and disables the autovacuum of an expired bucket, which would otherwise hold its table lock for longer than {@link #drop} waits. May take seconds, but blocks neither reads nor writes.
- */
+   * Cancels and disables the autovacuum of an expired bucket, which would otherwise hold its table
+   * lock for longer than {@link #drop} waits. May take seconds, but blocks neither reads nor
+   * writes.
+   */
   public void stopAutovacuum(JdbcBucket bucket) {
     for (String table : List.of(bucket.keys(), bucket.messages())) {
       handle.useTransaction(_ -> {

@@ -5,8 +5,10 @@ import java.util.Locale;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The product that a database server reports itself to be. Several products accept the same kind of URL. The engine derives their capabilities from the product instead of probing, because a product may implement a lock function as a stub that always succeeds.
- * 
+ * The product that a database server reports itself to be. Several products accept the same kind of
+ * URL. The engine derives their capabilities from the product instead of probing, because a product
+ * may implement a lock function as a stub that always succeeds.
+ *
  * @param version the version string that the server reports
  */
 public record DatabaseProduct(Kind kind, String version) {
@@ -53,8 +55,9 @@ public record DatabaseProduct(Kind kind, String version) {
   }
 
   /**
- * Identifies a product with PostgreSQL's protocol by its version string, for example {@code PostgreSQL 15.2-YB-2.25.1.0-b0 on ...}, {@code CockroachDB CCL v25.4.0}.
- */
+   * Identifies a product with PostgreSQL's protocol by its version string, for example {@code
+   * PostgreSQL 15.2-YB-2.25.1.0-b0 on ...}, {@code CockroachDB CCL v25.4.0}.
+   */
   static DatabaseProduct likePostgres(String version) {
     if (version.startsWith("CockroachDB")) {
       return new DatabaseProduct(Kind.COCKROACHDB, version);
@@ -64,8 +67,9 @@ public record DatabaseProduct(Kind kind, String version) {
   }
 
   /**
- * Identifies a product with MySQL's protocol by its version string, for example {@code 8.0.11-TiDB-v8.5.0}, {@code 5.7.25-OceanBase_CE-v4.3.5.6}.
- */
+   * Identifies a product with MySQL's protocol by its version string, for example {@code
+   * 8.0.11-TiDB-v8.5.0}, {@code 5.7.25-OceanBase_CE-v4.3.5.6}.
+   */
   static DatabaseProduct likeMySql(String version) {
     String words = version.toLowerCase(Locale.ROOT);
     if (words.contains("tidb")) {

@@ -8,7 +8,9 @@ import java.util.Properties;
 import javax.sql.DataSource;
 
 /**
- * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds remedies to its login errors.
+ * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so
+ * this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds remedies to its
+ * login errors.
  */
 public final class DriverConnections {
 

@@ -11,7 +11,8 @@ import org.jdbi.v3.core.Handle;
 import org.postgresql.PGConnection;
 
 /**
- * The differences between databases with respect to intake tables, the outbox tables into which applications insert messages. Stateless.
+ * The differences between databases with respect to intake tables, the outbox tables into which
+ * applications insert messages. Stateless.
  */
 public sealed interface IntakeDialect {
 
@@ -21,8 +22,8 @@ public sealed interface IntakeDialect {
   boolean inStore();
 
   /**
- * Whether an application's insert can wake an idle server, as with PostgreSQL's {@code NOTIFY}.
- */
+   * Whether an application's insert can wake an idle server, as with PostgreSQL's {@code NOTIFY}.
+   */
   boolean supportsNotifications();
 
   /**
@@ -40,8 +41,9 @@ public sealed interface IntakeDialect {
   String defect();
 
   /**
- * Returns the SQL condition that selects the rows that one shard relays. Rows are divided among shards by their ordering key, or else by their id.
- */
+   * Returns the SQL condition that selects the rows that one shard relays. Rows are divided among
+   * shards by their ordering key, or else by their id.
+   */
   String inPart(IntakeScope scope);
 
   /**
@@ -92,13 +94,16 @@ public sealed interface IntakeDialect {
             + " (select oid from pg_roles where rolname = current_user) order by 1";
 
     /**
- * The prefix of the virtual transaction id that {@code pg_locks} shows for a prepared transaction without a session.
- */
+     * The prefix of the virtual transaction id that {@code pg_locks} shows for a prepared
+     * transaction without a session.
+     */
     private static final String UNKNOWN = "-1/";
 
     /**
- * Finds the transactions that may still commit a row. Every insert takes a {@code RowExclusiveLock} on the table before its row gets an id, and keeps the lock until its transaction ends.
- */
+     * Finds the transactions that may still commit a row. Every insert takes a {@code
+     * RowExclusiveLock} on the table before its row gets an id, and keeps the lock until its
+     * transaction ends.
+     */
     private static final String WRITERS =
         "select distinct virtualtransaction from pg_locks where locktype = 'relation' and mode ="
             + " 'RowExclusiveLock' and relation = cast(? as text)::regclass and database = (select"
@@ -205,8 +210,9 @@ public sealed interface IntakeDialect {
   }
 
   /**
- * Databases without PostgreSQL's intake features. A single server polls the table, and deletes the rows in a separate transaction after it has stored their messages.
- */
+   * Databases without PostgreSQL's intake features. A single server polls the table, and deletes
+   * the rows in a separate transaction after it has stored their messages.
+   */
   record Plain() implements IntakeDialect {
 
     @Override

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The parsed settings of the JDBC engine. The {@link StorageOption} constants document the settings for operators; the others are described here.
- * 
+ * The parsed settings of the JDBC engine. The {@link StorageOption} constants document the settings
+ * for operators; the others are described here.
+ *
  * @param plain whether the plain dialect was requested, regardless of the database
  * @param groupRows the maximum number of mutations that share one commit, unless a single batch has
  *     more
@@ -130,8 +131,9 @@ public record JdbcOptions(
   }
 
   /**
- * Parses the options of one of several stores in a process. The configured size of the tail cache is divided equally among the stores.
- */
+   * Parses the options of one of several stores in a process. The configured size of the tail cache
+   * is divided equally among the stores.
+   */
   public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
     JdbcUrl url = url(reader);

@@ -13,9 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JDBC URL, split from its parameters. Drivers repeat the URL in errors and logs, and the parameters may include a password, so drivers get the parameters separately. A URL with
- * a password in any other place is rejected without quoting any part of it.
- * 
+ * A JDBC URL, split from its parameters. Drivers repeat the URL in errors and logs, and the
+ * parameters may include a password, so drivers get the parameters separately. A URL with a
+ * password in any other place is rejected without quoting any part of it.
+ *
  * @param text the URL without the parts that may be secret; safe to show
  * @param parameters the remaining parameters, as the driver would parse them
  * @param mySql present for a {@code jdbc:mysql:} URL, whose meaning depends on the database product
@@ -28,8 +29,9 @@ public record JdbcUrl(
   private static final String DATABASE = "[^/@;=]*";
 
   /**
- * The URL grammar of PostgreSQL's driver, in which a URL without hosts is the name of a local database.
- */
+   * The URL grammar of PostgreSQL's driver, in which a URL without hosts is the name of a local
+   * database.
+   */
   private static final Pattern POSTGRESQL =
       Pattern.compile(
           "jdbc:postgresql:(?://%s(?:,%s)*/%s|///?|%s)"
@@ -52,7 +54,7 @@ public record JdbcUrl(
       Pattern.compile("(?:pass|pwd|secret)[a-z_]*=", Pattern.CASE_INSENSITIVE);
 
   /** The parameters that PostgreSQL's driver reads only from the URL. */
-  private static final List<String> POSTGRESQL_PLACES =
+  private static final List<String> POSTGRESQL_ADDRESS_PARAMETERS =
       List.of("service", "host", "port", "dbname");
 
   public JdbcUrl {
@@ -83,10 +85,10 @@ public record JdbcUrl(
     }
     if (known.startsWith(MYSQL)) {
       String[] halves = ("jdbc:mariadb:" + known.substring(MYSQL.length())).split("\\?", 2);
-      String place =
+      String address =
           checked(halves[0], MARIADB, "jdbc:mysql://host:3306/database?name=value&name=value");
       MySqlUrlVariants variants = MySqlUrlParameters.translate(parameters(halves, false));
-      return new JdbcUrl(place, variants.forMySql(), Optional.of(variants));
+      return new JdbcUrl(address, variants.forMySql(), Optional.of(variants));
     }
     if (known.startsWith("jdbc:h2:")) {
       return ofH2(known);
@@ -101,12 +103,12 @@ public record JdbcUrl(
 
   private static JdbcUrl ofPostgresql(String url) {
     String[] halves = url.split("\\?", 2);
-    String place =
+    String address =
         checked(
             halves[0], POSTGRESQL, "jdbc:postgresql://host:5432/database?name=value&name=value");
     Map<String, String> separate = parameters(halves, true);
-    StringBuilder text = new StringBuilder(place);
-    for (String name : POSTGRESQL_PLACES) {
+    StringBuilder text = new StringBuilder(address);
+    for (String name : POSTGRESQL_ADDRESS_PARAMETERS) {
       String value = separate.remove(name);
       if (value != null) {
         text.append(text.indexOf("?") < 0 ? '?' : '&')
@@ -146,8 +148,10 @@ public record JdbcUrl(
   }
 
   /**
- * Parses an H2 URL. The settings stay in the URL, because H2 reports invalid settings only there. The password and all settings after it become separate parameters, because those may be the rest of a password that contains a semicolon.
- */
+   * Parses an H2 URL. The settings stay in the URL, because H2 reports invalid settings only there.
+   * The password and all settings after it become separate parameters, because those may be the
+   * rest of a password that contains a semicolon.
+   */
   private static JdbcUrl ofH2(String url) {
     List<String> settings = settings(url);
     String form = "jdbc:h2:file:./folder/name;NAME=value;NAME=value";
@@ -198,11 +202,11 @@ public record JdbcUrl(
     return parts;
   }
 
-  private static String checked(String place, Pattern grammar, String form) {
-    if (!grammar.matcher(place).matches() || MISPLACED.matcher(place).find()) {
+  private static String checked(String address, Pattern grammar, String form) {
+    if (!grammar.matcher(address).matches() || MISPLACED.matcher(address).find()) {
       throw refused(form);
     }
-    return place;
+    return address;
   }
 
   private static IllegalArgumentException refused(String form) {

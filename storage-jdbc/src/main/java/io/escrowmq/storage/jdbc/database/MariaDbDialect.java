@@ -126,8 +126,9 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   /**
- * Returns empty on Galera, where {@code get_lock} is either rejected or excludes only the sessions of one node.
- */
+   * Returns empty on Galera, where {@code get_lock} is either rejected or excludes only the
+   * sessions of one node.
+   */
   @Override
   public Optional<SessionLocks> locks() {
     return isGalera() ? Optional.empty() : Optional.of(SessionLocks.Named.MARIADB);
@@ -195,8 +196,9 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   /**
- * Returns the rows as a table with the columns a0, a1, ... A leading {@code select} that returns no rows defines the names and types of the columns.
- */
+   * Returns the rows as a table with the columns a0, a1, ... A leading {@code select} that returns
+   * no rows defines the names and types of the columns.
+   */
   private static String literals(List<ColumnType> types, List<@Nullable Object[]> rows) {
     StringJoiner names =
         new StringJoiner(", ", "(select ", " from dual where 1 = 0 union all values ");
@@ -239,8 +241,9 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   /**
- * Binds the values of a row. Null values are bound with their column's type too, because the driver starts a new bulk command whenever a parameter's type changes.
- */
+   * Binds the values of a row. Null values are bound with their column's type too, because the
+   * driver starts a new bulk command whenever a parameter's type changes.
+   */
   private static void set(
       PreparedStatement statement, List<ColumnType> types, @Nullable Object[] row)
       throws SQLException {

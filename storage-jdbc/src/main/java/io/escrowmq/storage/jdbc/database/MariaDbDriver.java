@@ -10,7 +10,8 @@ import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB Connector/J, for all products with MySQL's protocol. The engine's schemas are databases (JDBC catalogs) in these products.
+ * MariaDB Connector/J, for all products with MySQL's protocol. The engine's schemas are databases
+ * (JDBC catalogs) in these products.
  */
 record MariaDbDriver() implements DatabaseDriver {
 

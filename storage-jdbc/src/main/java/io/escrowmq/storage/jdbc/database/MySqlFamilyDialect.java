@@ -122,15 +122,14 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   }
 
   /**
- * Returns the number of placeholders for a list of values: its length, rounded up to a power of two. The extra placeholders repeat the last value.
- */
+   * Returns the number of placeholders for a list of values: its length, rounded up to a power of
+   * two. The extra placeholders repeat the last value.
+   */
   private static int parameters(Object[] values) {
     return values.length <= 1 ? values.length : Integer.highestOneBit(values.length - 1) * 2;
   }
 
-  /**
- * Uses UTC, because the session's local time goes backwards when daylight saving time ends.
- */
+  /** Uses UTC, because the session's local time goes backwards when daylight saving time ends. */
   @Override
   public Optional<String> clockMs() {
     return Optional.of("(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)");

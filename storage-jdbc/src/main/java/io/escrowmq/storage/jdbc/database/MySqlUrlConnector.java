@@ -15,7 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens connections for a {@code jdbc:mysql:} URL, whose parameters are interpreted differently for MySQL and for MariaDB (see {@link MySqlUrlVariants}). Only a session reveals the product, so the first call opens an additional connection. Neither variant uses weaker TLS settings than the URL requires. Thread-safe.
+ * Opens connections for a {@code jdbc:mysql:} URL, whose parameters are interpreted differently for
+ * MySQL and for MariaDB (see {@link MySqlUrlVariants}). Only a session reveals the product, so the
+ * first call opens an additional connection. Neither variant uses weaker TLS settings than the URL
+ * requires. Thread-safe.
  */
 final class MySqlUrlConnector {
 
@@ -43,8 +46,9 @@ final class MySqlUrlConnector {
   }
 
   /**
- * Returns whether the database is MariaDB. Connects with the parameter variant that has the stricter TLS mode first, and with the other variant if that fails.
- */
+   * Returns whether the database is MariaDB. Connects with the parameter variant that has the
+   * stricter TLS mode first, and with the other variant if that fails.
+   */
   private boolean detectMariaDb(String host, Properties defaults) throws SQLException {
     boolean mariaDbFirst = variants.isStricterForMariaDb();
     try {

@@ -98,9 +98,7 @@ final class MySqlUrlParameters {
   private static final Pattern SECURITY =
       Pattern.compile("ssl|tls|cert|trust|keystore|verif|auth|socks|fips|crypt|secur");
 
-  /**
- * The options that MariaDB Connector/J reads, but omits from {@code getPropertyInfo}.
- */
+  /** The options that MariaDB Connector/J reads, but omits from {@code getPropertyInfo}. */
   private static final Set<String> UNLISTED = names("userKey pwdKey password2 password3");
 
   /**
@@ -205,8 +203,9 @@ final class MySqlUrlParameters {
   }
 
   /**
- * Returns the TLS mode that MariaDB Connector/J would use, in which {@code useSSL=true} overrides {@code sslMode}.
- */
+   * Returns the TLS mode that MariaDB Connector/J would use, in which {@code useSSL=true} overrides
+   * {@code sslMode}.
+   */
   private String driverTlsMode() {
     if (!flag("useSSL").orElse(false)) {
       return "disable";
@@ -221,8 +220,10 @@ final class MySqlUrlParameters {
   }
 
   /**
- * Derives the TLS mode from the parameters that predate {@code sslMode}, as MySQL Connector/J does. One exception: {@code useSSL=true} alone verifies the server's certificate, because MariaDB Connector/J does so, and a URL must not lose that protection.
- */
+   * Derives the TLS mode from the parameters that predate {@code sslMode}, as MySQL Connector/J
+   * does. One exception: {@code useSSL=true} alone verifies the server's certificate, because
+   * MariaDB Connector/J does so, and a URL must not lose that protection.
+   */
   private String legacyTlsMode() {
     Optional<Boolean> enabled = flag("useSSL");
     Optional<Boolean> verified = flag("verifyServerCertificate");

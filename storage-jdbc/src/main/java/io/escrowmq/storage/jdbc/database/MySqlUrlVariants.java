@@ -5,9 +5,10 @@ import java.util.Map;
 
 /**
  * The driver's parameters for a {@code jdbc:mysql:} URL, by database product.
- * 
+ *
  * @param forMySql the parameters as MySQL Connector/J reads them
- * @param forMariaDb the parameters as in a {@code jdbc:mariadb:} URL, which is how earlier releases read them, with the TLS mode raised if the URL requires that
+ * @param forMariaDb the parameters as in a {@code jdbc:mariadb:} URL, which is how earlier releases
+ *     read them, with the TLS mode raised if the URL requires that
  * @param problems describes each parameter that has no effect, without its value
  */
 public record MySqlUrlVariants(

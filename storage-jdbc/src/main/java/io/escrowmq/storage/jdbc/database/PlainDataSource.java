@@ -8,17 +8,16 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A {@link DataSource} that opens a new connection for each call, for HikariCP and Flyway.
- */
+/** A {@link DataSource} that opens a new connection for each call, for HikariCP and Flyway. */
 record PlainDataSource(org.jdbi.v3.core.ConnectionFactory connections) implements DataSource {
 
   /** Longer than the connection timeout of any dialect. */
   private static final int LOGIN_SECONDS = 10;
 
   /**
- * Creates a data source whose connections show the role, such as {@code reader}, in their application name.
- */
+   * Creates a data source whose connections show the role, such as {@code reader}, in their
+   * application name.
+   */
   PlainDataSource(ConnectionFactory connectionFactory, String role) {
     this(() -> connectionFactory.open(role).getConnection());
   }

@@ -15,7 +15,9 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subset of PostgreSQL's SQL that YugabyteDB and CockroachDB also support. It uses no partitions, {@code copy}, {@code ctid}, lateral joins, planner settings, table locks, advisory locks or notifications.
+ * The subset of PostgreSQL's SQL that YugabyteDB and CockroachDB also support. It uses no
+ * partitions, {@code copy}, {@code ctid}, lateral joins, planner settings, table locks, advisory
+ * locks or notifications.
  */
 record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
 
@@ -64,8 +66,9 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
- * Uses read committed on YugabyteDB, where a serializable read locks its rows and would block the writer.
- */
+   * Uses read committed on YugabyteDB, where a serializable read locks its rows and would block the
+   * writer.
+   */
   @Override
   public int readerIsolation() {
     return product == DatabaseProduct.Kind.YUGABYTEDB
@@ -74,8 +77,9 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
- * Uses serializable isolation. This dialect has no locks, so only the serial order of transactions fences a server that has lost the store.
- */
+   * Uses serializable isolation. This dialect has no locks, so only the serial order of
+   * transactions fences a server that has lost the store.
+   */
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);

@@ -126,8 +126,10 @@ record PostgresDialect() implements SqlDialect {
   }
 
   /**
- * A commit that is not durable survives only a crash of this server, because it may still be in the database's memory. A durable commit also survives the loss of the database's host if the database has synchronous standbys and {@code synchronous_commit} waits for them.
- */
+   * A commit that is not durable survives only a crash of this server, because it may still be in
+   * the database's memory. A durable commit also survives the loss of the database's host if the
+   * database has synchronous standbys and {@code synchronous_commit} waits for them.
+   */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {
     Set<Mishap> mishaps = EnumSet.of(Mishap.SERVER_KILL);

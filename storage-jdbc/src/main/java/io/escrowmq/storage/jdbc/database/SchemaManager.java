@@ -69,11 +69,12 @@ public final class SchemaManager {
   }
 
   /**
- * Returns the scripts for servers that share a database. They create the cluster's tables in the given schema, and the tables of shard {@code n} in the schema {@code <schema>_n}.
- * 
- * @param schema the schema that the servers' URL names
- * @throws IllegalArgumentException if servers cannot share a database of this vendor
- */
+   * Returns the scripts for servers that share a database. They create the cluster's tables in the
+   * given schema, and the tables of shard {@code n} in the schema {@code <schema>_n}.
+   *
+   * @param schema the schema that the servers' URL names
+   * @throws IllegalArgumentException if servers cannot share a database of this vendor
+   */
   public static String sharedScript(String vendor, String schema, int shards) {
     String store = script(vendor);
     if (vendor.equals("h2")) {

@@ -13,10 +13,10 @@ import org.jdbi.v3.core.JdbiException;
 public final class SerializationRetrier {
 
   /**
- * The maximum number of attempts, which take more than a second with their pauses. The limit is high
- * because each statement of a batch can fail: if one in ten does, a batch of twenty succeeds only
- * one time in eight.
- */
+   * The maximum number of attempts, which take more than a second with their pauses. The limit is
+   * high because each statement of a batch can fail: if one in ten does, a batch of twenty succeeds
+   * only one time in eight.
+   */
   private static final int MAX_ATTEMPTS = 400;
 
   private static final long MAX_PAUSE_MS = 3;

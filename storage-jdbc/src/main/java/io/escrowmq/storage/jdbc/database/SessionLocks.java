@@ -13,9 +13,10 @@ public sealed interface SessionLocks {
   boolean tryLockStore(Handle handle);
 
   /**
- * Terminates the connection of another server that holds the store, which releases its locks and
- * rolls back its unfinished work. Only the server that holds the shard's lease may call this method.
- */
+   * Terminates the connection of another server that holds the store, which releases its locks and
+   * rolls back its unfinished work. Only the server that holds the shard's lease may call this
+   * method.
+   */
   void evict(Handle handle);
 
   /**
@@ -24,9 +25,7 @@ public sealed interface SessionLocks {
    */
   boolean tryLockSetup(Handle handle);
 
-  /**
- * PostgreSQL's advisory locks.
- */
+  /** PostgreSQL's advisory locks. */
   record Postgres() implements SessionLocks {
 
     /** The first half of the key of the store owner's lock; spells "EMQ1". */
@@ -60,11 +59,12 @@ public sealed interface SessionLocks {
   }
 
   /**
- * The named locks ({@code get_lock}) of MySQL and MariaDB. They are local to one database node, and therefore unsuitable for Galera.
- * 
- * @param digest an expression for 40 characters that identify the database, because a lock's name
- *     may have only 64
- */
+   * The named locks ({@code get_lock}) of MySQL and MariaDB. They are local to one database node,
+   * and therefore unsuitable for Galera.
+   *
+   * @param digest an expression for 40 characters that identify the database, because a lock's name
+   *     may have only 64
+   */
   record Named(String digest) implements SessionLocks {
 
     static final Named MARIADB = new Named("sha1(coalesce(database(), ''))");
@@ -103,8 +103,9 @@ public sealed interface SessionLocks {
     }
 
     /**
- * Tries to take the lock for up to one second, because a killed session releases its locks only some time after its connection has closed.
- */
+     * Tries to take the lock for up to one second, because a killed session releases its locks only
+     * some time after its connection has closed.
+     */
     private boolean tryLock(Handle handle, String prefix) {
       String query = "select get_lock(concat(?, " + digest + "), 1)";
       return handle.select(query, prefix).mapTo(boolean.class).one();

@@ -55,8 +55,9 @@ public sealed interface SqlDialect
   }
 
   /**
- * Returns a query for the next group commit number in {@code mq_group}, as the column {@code next_no}.
- */
+   * Returns a query for the next group commit number in {@code mq_group}, as the column {@code
+   * next_no}.
+   */
   default String nextGroupNumber() {
     return "select max(group_no) + 1 as next_no from mq_group";
   }

@@ -22,8 +22,9 @@ public enum SqlFailure {
   /** The database is out of space. */
   FULL,
   /**
- * The statement would fail with any data, because the database lacks memory or the role lacks a privilege.
- */
+   * The statement would fail with any data, because the database lacks memory or the role lacks a
+   * privilege.
+   */
   UNABLE,
   /** The database rejects this data. */
   REFUSED;
@@ -33,18 +34,16 @@ public enum SqlFailure {
   private static final Set<String> RETRY_STATES =
       Set.of("40001", "40P01", "55P03", "57014", "HYT00");
 
-  /**
- * The SQLSTATEs for a serialization failure and a deadlock.
- */
+  /** The SQLSTATEs for a serialization failure and a deadlock. */
   private static final Set<String> SERIALIZATION_STATES = Set.of("40001", "40P01");
 
   private static final Set<String> FULL_STATES = Set.of("53100");
 
   /**
- * The SQLSTATEs that mean {@link #LOST}: too many connections, shutdown, idle timeout, transaction timeout; read-only (a standby or a
- * former primary); H2's errors for a closed database; and CockroachDB's error when it does not
- * know whether a statement was executed.
- */
+   * The SQLSTATEs that mean {@link #LOST}: too many connections, shutdown, idle timeout,
+   * transaction timeout; read-only (a standby or a former primary); H2's errors for a closed
+   * database; and CockroachDB's error when it does not know whether a statement was executed.
+   */
   private static final Set<String> LOST_STATES =
       Set.of(
           "53300", "57P01", "57P02", "57P03", "57P04", "57P05", "25006", "25P03", "25P04", "90067",
@@ -60,37 +59,42 @@ public enum SqlFailure {
   // MariaDB and MySQL report HY000 for many important errors, so their error codes are used.
   // PostgreSQL's driver has no error codes, and those of H2 have five digits.
   /**
- * The MySQL and MariaDB error codes that mean {@link #RETRY}: record changed, lock wait timeout, deadlock; TiDB's write conflicts, failed commit and changed
- * schema; OceanBase's transaction that must be rolled back.
- */
+   * The MySQL and MariaDB error codes that mean {@link #RETRY}: record changed, lock wait timeout,
+   * deadlock; TiDB's write conflicts, failed commit and changed schema; OceanBase's transaction
+   * that must be rolled back.
+   */
   private static final Set<Integer> RETRY_CODES =
       Set.of(1020, 1205, 1213, 8005, 9007, 8022, 8028, 6002);
 
   /**
- * The MySQL and MariaDB error codes that mean {@link #FULL}: write error, disk full, error while writing a file, table full.
- */
+   * The MySQL and MariaDB error codes that mean {@link #FULL}: write error, disk full, error while
+   * writing a file, table full.
+   */
   private static final Set<Integer> FULL_CODES = Set.of(3, 1021, 1026, 1114);
 
   /**
- * The MySQL and MariaDB error codes that mean {@link #LOST}: out of memory or connections; unknown prepared statement (a proxy has replaced the connection);
- * read-only (a standby or a former primary; the whole server, or InnoDB); statement killed or
- * timed out (including a commit, whose outcome must then be determined); connection killed. Then
- * MySQL's statement timeout, offline mode, Group Replication without a majority and idle timeout;
- * OceanBase's timeout; and TiDB's errors for storage nodes that do not answer.
- */
+   * The MySQL and MariaDB error codes that mean {@link #LOST}: out of memory or connections;
+   * unknown prepared statement (a proxy has replaced the connection); read-only (a standby or a
+   * former primary; the whole server, or InnoDB); statement killed or timed out (including a
+   * commit, whose outcome must then be determined); connection killed. Then MySQL's statement
+   * timeout, offline mode, Group Replication without a majority and idle timeout; OceanBase's
+   * timeout; and TiDB's errors for storage nodes that do not answer.
+   */
   private static final Set<Integer> LOST_CODES =
       Set.of(
           1037, 1041, 1203, 1243, 1290, 1317, 1836, 1874, 1927, 1969, 3024, 3032, 3098, 3100, 3101,
           4031, 4012, 9001, 9002, 9003, 9004, 9005);
 
   /**
- * The MySQL and MariaDB error codes that mean {@link #UNABLE}: too many prepared statements; a binary log that cannot record the statement.
- */
+   * The MySQL and MariaDB error codes that mean {@link #UNABLE}: too many prepared statements; a
+   * binary log that cannot record the statement.
+   */
   private static final Set<Integer> UNABLE_CODES = Set.of(1461, 1665);
 
   /**
- * The MySQL and MariaDB error codes for a missing privilege on the database, a table, a column or an operation.
- */
+   * The MySQL and MariaDB error codes for a missing privilege on the database, a table, a column or
+   * an operation.
+   */
   private static final Set<Integer> MISSING_PRIVILEGE_CODES = Set.of(1044, 1142, 1143, 1227);
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);

@@ -3,7 +3,8 @@ package io.escrowmq.storage.jdbc.database;
 import java.sql.SQLException;
 
 /**
- * Signals that an open store must not be used any more, because its database has lost acknowledged commits, as after a restore or a failover to a lagging standby.
+ * Signals that an open store must not be used any more, because its database has lost acknowledged
+ * commits, as after a restore or a failover to a lagging standby.
  */
 public final class StoreRewoundException extends SQLException {
 

@@ -2,8 +2,9 @@ package io.escrowmq.storage.jdbc.history;
 
 /**
  * The counters of one commit, which identify a point in the history of a store.
- * 
- * @param group the number of the group commit; 0 if the number must not be compared, because the commit may not have been durable
+ *
+ * @param group the number of the group commit; 0 if the number must not be compared, because the
+ *     commit may not have been durable
  * @param position the last message position that was assigned
  * @param version the last row version that was assigned
  * @param storeMs the store time of the last write
@@ -14,8 +15,10 @@ public record CommitMark(long group, long position, long version, long storeMs) 
   public static final CommitMark NONE = new CommitMark(0, 0, 0, 0);
 
   /**
- * Whether a store whose newest commit is {@code newest} has lost this commit. Lower counters alone do not prove a loss: if {@code newest} has a later store time, the loss has already been recorded, or the store is a different one.
- */
+   * Whether a store whose newest commit is {@code newest} has lost this commit. Lower counters
+   * alone do not prove a loss: if {@code newest} has a later store time, the loss has already been
+   * recorded, or the store is a different one.
+   */
   boolean isLostIn(CommitMark newest) {
     return (newest.group < group || newest.position < position) && newest.storeMs <= storeMs;
   }

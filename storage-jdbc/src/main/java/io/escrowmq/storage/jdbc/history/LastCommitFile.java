@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file in the server's data directory with the counters of a recent commit and the end offsets of all queues; see {@code
- * docs/formats/jdbc.md}. At startup, the file reveals whether the database has lost commits while the server was stopped.
- * The store does not depend on the file, so failures are only logged. Thread-safe.
+ * A file in the server's data directory with the counters of a recent commit and the end offsets of
+ * all queues; see {@code docs/formats/jdbc.md}. At startup, the file reveals whether the database
+ * has lost commits while the server was stopped. The store does not depend on the file, so failures
+ * are only logged. Thread-safe.
  */
 public final class LastCommitFile {
 
@@ -39,11 +40,11 @@ public final class LastCommitFile {
   }
 
   /**
- * Derives the file's name from the store's name, without accessing the file.
- * 
- * @param directory the empty path for a tool without a data directory, which uses no file
- * @param store the database and schema, without the host, which changes at a failover
- */
+   * Derives the file's name from the store's name, without accessing the file.
+   *
+   * @param directory the empty path for a tool without a data directory, which uses no file
+   * @param store the database and schema, without the host, which changes at a failover
+   */
   public LastCommitFile(Path directory, String store) {
     UUID name = UUID.nameUUIDFromBytes(store.getBytes(StandardCharsets.UTF_8));
     this.file = directory.toAbsolutePath().resolve("last-commit-" + name);

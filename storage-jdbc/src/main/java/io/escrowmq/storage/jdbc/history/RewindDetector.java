@@ -16,18 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a rewind, which is the loss of acknowledged commits after a restore or a failover of the database. Compares the newest commit of the database with the last commit that this server knows. While the
- * store is open, that commit is known exactly. Before the first session, it comes from the {@link
- * LastCommitFile}, or from the {@link ShardObserver} if another server had the store. Used by the
- * writer thread, except for {@link #save}.
+ * Detects a rewind, which is the loss of acknowledged commits after a restore or a failover of the
+ * database. Compares the newest commit of the database with the last commit that this server knows.
+ * While the store is open, that commit is known exactly. Before the first session, it comes from
+ * the {@link LastCommitFile}, or from the {@link ShardObserver} if another server had the store.
+ * Used by the writer thread, except for {@link #save}.
  */
 public final class RewindDetector {
 
   private static final Logger LOG = LoggerFactory.getLogger(RewindDetector.class);
 
   /**
- * How many message positions and row versions are skipped after a rewind of unknown extent. Lost writes that this server never saw may have used them, and they must not be reused.
- */
+   * How many message positions and row versions are skipped after a rewind of unknown extent. Lost
+   * writes that this server never saw may have used them, and they must not be reused.
+   */
   private static final long UNKNOWN_WRITES_MARGIN = 10_000_000;
 
   private final LastCommitFile file;
@@ -71,8 +73,10 @@ public final class RewindDetector {
   }
 
   /**
- * Records the commit with which a writer session starts, if it is the first session or has found new messages. Such messages come from a commit whose outcome was unknown. Consumers can read them from now on, so losing them would be a rewind.
- */
+   * Records the commit with which a writer session starts, if it is the first session or has found
+   * new messages. Such messages come from a commit whose outcome was unknown. Consumers can read
+   * them from now on, so losing them would be a rewind.
+   */
   public void sessionStarted(CommitMark mark) {
     if (!isOpen() || mark.position() > committed.position()) {
       committed(mark);

@@ -7,13 +7,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the id up to which the intake (outbox) table has no rows and can get none, so that polls can skip that range. An inserting transaction
- * locks the table before its row gets an id, and holds the lock until the transaction ends. After
- * seeing an id, this class therefore records the current lock holders; once they have all ended, no
- * new row with a lower id can appear. The watermark also stays below the first row that is still in
- * the table. The watermark can be wrong, for example if replication writes rows with the ids of
- * another server, so a full scan corrects the watermark once a minute.
- * 
+ * Tracks the id up to which the intake (outbox) table has no rows and can get none, so that polls
+ * can skip that range. An inserting transaction locks the table before its row gets an id, and
+ * holds the lock until the transaction ends. After seeing an id, this class therefore records the
+ * current lock holders; once they have all ended, no new row with a lower id can appear. The
+ * watermark also stays below the first row that is still in the table. The watermark can be wrong,
+ * for example if replication writes rows with the ids of another server, so a full scan corrects
+ * the watermark once a minute.
+ *
  * <p>One thread modifies the watermark, and any thread may read it.
  */
 final class IntakeLowWatermark {
@@ -23,19 +24,17 @@ final class IntakeLowWatermark {
   private static final long WRITER_QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
- * After this many rows, the inserting transactions are queried immediately so that the watermark
- * can advance. The reason is that each poll scans the deleted rows above the watermark.
- */
+   * After this many rows, the inserting transactions are queried immediately so that the watermark
+   * can advance. The reason is that each poll scans the deleted rows above the watermark.
+   */
   private static final int WRITER_QUERY_ROWS = 500;
 
   private volatile long number = EVERYTHING;
 
-  /**
- * No open transaction can still commit a row with this id or a lower one.
- */
-  private long decided = EVERYTHING;
+  /** No open transaction can still commit a row with this id or a lower one. */
+  private long stableId = EVERYTHING;
 
-  /** The value of {@code decided} as soon as all tracked writers have ended. */
+  /** The value of {@code stableId} as soon as all tracked writers have ended. */
   private long next = EVERYTHING;
 
   /** The watermark before a full scan. */
@@ -60,7 +59,7 @@ final class IntakeLowWatermark {
   /** Resets all state, because the database may have been replaced. */
   void reset() {
     number = EVERYTHING;
-    decided = EVERYTHING;
+    stableId = EVERYTHING;
     next = EVERYTHING;
     highestSeen = EVERYTHING;
     writers = Set.of();
@@ -73,20 +72,20 @@ final class IntakeLowWatermark {
       beforeFullScan = number;
       number = EVERYTHING;
     }
-    boolean asks =
-        highestSeen > decided
+    boolean queryWriters =
+        highestSeen > stableId
             && (seen >= WRITER_QUERY_ROWS || nowNs - lastWriterQueryNs >= WRITER_QUERY_INTERVAL_NS);
-    if (asks) {
+    if (queryWriters) {
       lastWriterQueryNs = nowNs;
       seen = 0;
     }
-    return asks;
+    return queryWriters;
   }
 
   /** Records the transactions that currently hold the lock. */
   void onWriters(Set<String> now) {
     if (Collections.disjoint(writers, now)) {
-      decided = next;
+      stableId = next;
       next = highestSeen;
       writers = now;
     }
@@ -95,7 +94,7 @@ final class IntakeLowWatermark {
   /** Records the rows that a poll found, in id order. */
   void endPoll(List<IntakeRow> found) {
     if (found.isEmpty()) {
-      number = decided;
+      number = stableId;
       return;
     }
     if (found.getFirst().id() <= beforeFullScan) {
@@ -105,6 +104,6 @@ final class IntakeLowWatermark {
     beforeFullScan = EVERYTHING;
     seen += found.size();
     highestSeen = Math.max(highestSeen, found.getLast().id());
-    number = Math.min(decided, found.getFirst().id() - 1);
+    number = Math.min(stableId, found.getFirst().id() - 1);
   }
 }

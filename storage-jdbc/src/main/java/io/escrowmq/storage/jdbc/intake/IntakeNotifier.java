@@ -14,10 +14,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wakes an idle mover (the task that moves intake rows into the store) with database notifications.
- * In PostgreSQL, all commits that notify contend for one lock. Applications therefore notify only while the table {@code escrow_intake_mover} marks a mover as asleep, which never happens under load. An application that commits
- * between a poll of the intake and the update of that row does not notify; the next poll finds the
- * application's rows.
- * 
+ * In PostgreSQL, all commits that notify contend for one lock. Applications therefore notify only
+ * while the table {@code escrow_intake_mover} marks a mover as asleep, which never happens under
+ * load. An application that commits between a poll of the intake and the update of that row does
+ * not notify; the next poll finds the application's rows.
+ *
  * <p>Not thread-safe.
  */
 public final class IntakeNotifier {

@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads and removes the rows of an intake (outbox) table, on pooled connections.
- */
+/** Reads and removes the rows of an intake (outbox) table, on pooled connections. */
 public final class IntakeRows {
 
   private static final Logger LOG = LoggerFactory.getLogger(IntakeRows.class);
@@ -190,8 +188,9 @@ public final class IntakeRows {
   }
 
   /**
- * Returns the {@code where} clause that selects the rows that this shard relays. The clause's parameter is the low watermark of the row ids.
- */
+   * Returns the {@code where} clause that selects the rows that this shard relays. The clause's
+   * parameter is the low watermark of the row ids.
+   */
   private String where() {
     return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));
   }

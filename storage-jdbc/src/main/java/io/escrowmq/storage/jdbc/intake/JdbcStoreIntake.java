@@ -36,6 +36,6 @@ public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntak
   public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows moved) {
     return writer.apply(() ->
         PreparedBatch.of(batch, Durability.DURABLE)
-            .taking(new IntakeRowsToDelete(rows.table(""), moved)));
+            .withIntakeRows(new IntakeRowsToDelete(rows.table(""), moved)));
   }
 }

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Determines the outcome of a local transaction from the journal table of a business database. The
  * table has a row {@code (key, 'C')} for each committed transaction, which the transaction writes
  * as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads
- * the row. The unique key makes the check wait for a transaction in flight, and makes a transaction fail that tries to write its row after the check. The check needs only the privileges to insert into and read this table.
- * Supports PostgreSQL, MySQL, MariaDB and H2. Blocks for a few seconds at most, even if the
- * database's host disappears. Thread-safe.
+ * the row. The unique key makes the check wait for a transaction in flight, and makes a transaction
+ * fail that tries to write its row after the check. The check needs only the privileges to insert
+ * into and read this table. Supports PostgreSQL, MySQL, MariaDB and H2. Blocks for a few seconds at
+ * most, even if the database's host disappears. Thread-safe.
  */
 public final class JournalCheck implements AutoCloseable {
 

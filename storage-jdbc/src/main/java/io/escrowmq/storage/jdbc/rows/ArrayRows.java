@@ -7,9 +7,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Executes a statement for many rows on PostgreSQL, with one array parameter per column.
- */
+/** Executes a statement for many rows on PostgreSQL, with one array parameter per column. */
 public final class ArrayRows {
 
   private ArrayRows() {}

@@ -6,9 +6,11 @@ import org.jdbi.v3.core.Handle;
 
 /**
  * Rows of an intake table that are deleted in the same transaction that stores their messages.
- * 
+ *
  * @param table the qualified name of the table
- * @param rows the ids of committed rows, and their newest enqueue time. The ids alone are not enough: after a failover, the writer may retry the batch on a promoted standby that has assigned the same ids to newer rows
+ * @param rows the ids of committed rows, and their newest enqueue time. The ids alone are not
+ *     enough: after a failover, the writer may retry the batch on a promoted standby that has
+ *     assigned the same ids to newer rows
  */
 public record IntakeRowsToDelete(String table, MovedRows rows) {
 
@@ -18,16 +20,16 @@ public record IntakeRowsToDelete(String table, MovedRows rows) {
    * @throws SQLException classified as {@code SqlFailure.REFUSED} if a row is missing or locked;
    *     the writer never waits for a lock
    */
-  public void take(Handle handle) throws SQLException {
+  public void delete(Handle handle) throws SQLException {
     String sql =
         ("with free as (select id from %1$s where id = any(?) and enqueued_at_ms <= ? for update"
                 + " skip locked) delete from %1$s as taken using free where taken.id = free.id")
             .formatted(table);
-    int taken = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
+    int deleted = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
     int expected = rows.ids().size();
-    if (taken != expected) {
+    if (deleted != expected) {
       throw new SQLException(
-          expected - taken + " of " + expected + " rows of " + table + " are gone or locked");
+          expected - deleted + " of " + expected + " rows of " + table + " are gone or locked");
     }
   }
 }

@@ -10,7 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a message in the form of table columns, without queue offset, position and store time. Immutable.
+ * A copy of a message in the form of table columns, without queue offset, position and store time.
+ * Immutable.
  */
 public final class MessageRow {
 

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param rows the message of each append and hold; null for other mutations
  * @param durable whether the commit must reach the disk
  * @param bytes the total size of messages, keys and values
- * @param taken the intake rows that are deleted in the same transaction
+ * @param intakeRows the intake rows that are deleted in the same transaction
  */
 public record PreparedBatch(
     List<Mutation> mutations,
     List<@Nullable MessageRow> rows,
     boolean durable,
     long bytes,
-    Optional<IntakeRowsToDelete> taken) {
+    Optional<IntakeRowsToDelete> intakeRows) {
 
   /**
    * Validates and copies a batch.
@@ -59,7 +59,7 @@ public record PreparedBatch(
   }
 
   /** Returns a copy that also deletes the given intake rows. */
-  public PreparedBatch taking(IntakeRowsToDelete rowsOfIntake) {
+  public PreparedBatch withIntakeRows(IntakeRowsToDelete rowsOfIntake) {
     return new PreparedBatch(mutations, rows, durable, bytes, Optional.of(rowsOfIntake));
   }
 

@@ -14,10 +14,12 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed offset bounds ({@link QueueHead}) of all queues. Written by the writer thread and read by any thread. Only the
- * owner of a store changes heads, so its cache is always correct. Takes about 150 bytes per queue.
- * 
- * <p>Heads that were committed together become visible together: a reader that has seen a commit's effect on one queue also sees its effect on the others.
+ * The committed offset bounds ({@link QueueHead}) of all queues. Written by the writer thread and
+ * read by any thread. Only the owner of a store changes heads, so its cache is always correct.
+ * Takes about 150 bytes per queue.
+ *
+ * <p>Heads that were committed together become visible together: a reader that has seen a commit's
+ * effect on one queue also sees its effect on the others.
  */
 public final class QueueHeadCache {
 

@@ -13,8 +13,8 @@ import org.jdbi.v3.core.mapper.RowMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds messages in their standard binary format from the rows of a query. Caches values
- * that adjacent rows share, so use one instance per query. Not thread-safe.
+ * Rebuilds messages in their standard binary format from the rows of a query. Caches values that
+ * adjacent rows share, so use one instance per query. Not thread-safe.
  */
 public final class RecordAssembler {
 
@@ -51,11 +51,11 @@ public final class RecordAssembler {
   }
 
   /**
- * Returns the row's message, with the queue offset, position and store time of the stamp.
- * 
- * @param first the index of the first of {@link #COLUMNS}
- * @throws SQLException if the row is inconsistent
- */
+   * Returns the row's message, with the queue offset, position and store time of the stamp.
+   *
+   * @param first the index of the first of {@link #COLUMNS}
+   * @throws SQLException if the row is inconsistent
+   */
   public Message read(ResultSet row, int first, QueueId queue, Stamp stamp) throws SQLException {
     byte[] body = row.getBytes(first + WIDTH - 1);
     byte[] exact = row.getBytes(first + WIDTH - 2);
@@ -91,9 +91,7 @@ public final class RecordAssembler {
   /** The values that the engine assigned to a message. */
   public record Stamp(long queueOffset, long position, long storeMs) {
 
-    /**
- * The values for a held message, which has no offset, position or store time yet.
- */
+    /** The values for a held message, which has no offset, position or store time yet. */
     public static final Stamp NONE = new Stamp(0, 0, 0);
 
     /** Reads a stamp from three columns, starting at the given index. */

@@ -19,8 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the bucket (table partition) that receives the next messages. Each bucket covers a range of positions, and the following bucket is created ahead of time. To switch, a group commit skips to the first position of that bucket, so no commit spans two buckets and an old bucket gets no more rows. If the next bucket cannot be created, the current one
- * stays in use. Used by the writer thread only.
+ * Determines the bucket (table partition) that receives the next messages. Each bucket covers a
+ * range of positions, and the following bucket is created ahead of time. To switch, a group commit
+ * skips to the first position of that bucket, so no commit spans two buckets and an old bucket gets
+ * no more rows. If the next bucket cannot be created, the current one stays in use. Used by the
+ * writer thread only.
  */
 final class BucketRotation {
 
@@ -161,8 +164,9 @@ final class BucketRotation {
   }
 
   /**
- * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code parts}: 1 tests for a full bucket, and 2 for a half-full one.
- */
+   * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code
+   * parts}: 1 tests for a full bucket, and 2 for a half-full one.
+   */
   private boolean reached(StoreCounters counters, int parts) {
     JdbcBucket current = active;
     if (current == null) {

@@ -73,7 +73,8 @@ public final class DueTimeLowerBounds {
   }
 
   /**
- * The wake-up time at which a scan starts, and whether the scan's result may raise the bound. Of several concurrent scans, only the first may raise the bound.
- */
+   * The wake-up time at which a scan starts, and whether the scan's result may raise the bound. Of
+   * several concurrent scans, only the first may raise the bound.
+   */
   public record DueScan(long fromMs, boolean raises) {}
 }

@@ -64,7 +64,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
   @Override
   public HoldStatus status(HoldId id) {
     IdState state = overlay.id(id);
-    return state.held == null ? decisions.remembered(state.decision) : HoldStatus.HELD;
+    return state.held == null ? decisions.unlessExpired(state.decision) : HoldStatus.HELD;
   }
 
   private Outcome change(PreparedBatch batch, int index) {

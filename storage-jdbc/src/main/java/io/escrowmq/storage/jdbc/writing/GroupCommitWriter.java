@@ -29,11 +29,11 @@ public final class GroupCommitWriter implements Runnable {
   private static final long IDLE_MS = 1_000;
   private static final long RECONNECT_MS = 250;
 
-  private final StoreOwnershipGuard claim;
+  private final StoreOwnershipGuard ownership;
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreHealthTracker condition;
+  private final StoreHealthTracker healthTracker;
   private final WriteDeadlineWatchdog watchdog;
   private final TimeSource time;
   private @Nullable WriterSession session;
@@ -42,32 +42,33 @@ public final class GroupCommitWriter implements Runnable {
   private String lastRejection = "";
 
   /**
- * The number of the latest group commit at the last heartbeat check. {@link #newestSinceNs} is when the writer first saw that number.
- */
+   * The number of the latest group commit at the last heartbeat check. {@link #newestSinceNs} is
+   * when the writer first saw that number.
+   */
   private long newestGroup;
 
   private long newestSinceNs;
 
   public GroupCommitWriter(
-      StoreOwnershipGuard claim,
+      StoreOwnershipGuard ownership,
       WriterSession session,
       OwnerCache cache,
       JobQueue jobs,
       ReceiptDispatcher receiptDispatcher,
       WriterDependencies dependencies) {
-    this.claim = claim;
+    this.ownership = ownership;
     this.session = session;
     this.cache = cache;
     this.jobs = jobs;
     this.receiptDispatcher = receiptDispatcher;
-    this.condition = dependencies.condition();
+    this.healthTracker = dependencies.healthTracker();
     this.watchdog = dependencies.watchdog();
     this.time = dependencies.time();
   }
 
   /** The writer's dependencies: the store's health, the watchdog and the clock. */
   public record WriterDependencies(
-      StoreHealthTracker condition, WriteDeadlineWatchdog watchdog, TimeSource time) {}
+      StoreHealthTracker healthTracker, WriteDeadlineWatchdog watchdog, TimeSource time) {}
 
   @Override
   public void run() {
@@ -139,7 +140,7 @@ public final class GroupCommitWriter implements Runnable {
       try {
         open.ping();
       } catch (SQLException | JdbiException e) {
-        if (condition.isDown()) {
+        if (healthTracker.isDown()) {
           onConnectionLost(e);
         } else {
           // The database itself may be available, so new writes wait for the next connection.
@@ -159,7 +160,7 @@ public final class GroupCommitWriter implements Runnable {
       return;
     }
     if (open == null) {
-      fail(group, SqlFailure.notWritten(condition.reason()));
+      fail(group, SqlFailure.notWritten(healthTracker.reason()));
       return;
     }
     PreparedGroup preparedGroup;
@@ -195,9 +196,9 @@ public final class GroupCommitWriter implements Runnable {
       cache.queueHeadCache().publish(committed.headsAfter());
     }
     if (preparedGroup.significant()) {
-      claim.rewindDetector().committed(committed.counters.mark());
+      ownership.rewindDetector().committed(committed.counters.mark());
     }
-    condition.written(committed.counters);
+    healthTracker.written(committed.counters);
     receiptDispatcher.complete(preparedGroup);
   }
 
@@ -228,11 +229,11 @@ public final class GroupCommitWriter implements Runnable {
         if (attempt < MAX_ATTEMPTS && reconnect()) {
           write(group, attempt + 1);
         } else {
-          fail(group, SqlFailure.notWritten(condition.reason()));
+          fail(group, SqlFailure.notWritten(healthTracker.reason()));
         }
       }
       case FULL -> {
-        condition.full(SqlFailure.firstLine(failure));
+        healthTracker.full(SqlFailure.firstLine(failure));
         fail(
             group,
             new StorageException.Full(
@@ -260,16 +261,17 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
- * Resolves a commit whose connection was lost. Reconnects, and checks whether the newest row of {@code mq_group} has the commit's number; then completes, retries or fails the batches.
- */
+   * Resolves a commit whose connection was lost. Reconnects, and checks whether the newest row of
+   * {@code mq_group} has the commit's number; then completes, retries or fails the batches.
+   */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
     long group = preparedGroup.overlay().counters.lastGroup;
     onConnectionLost(failure);
     long begunNs = time.nanos();
     long timeoutNs =
-        TimeUnit.MILLISECONDS.toNanos(claim.connectionFactory().options().inDoubtTimeoutMs());
-    while (!reconnect() && !condition.isStopped() && time.nanos() - begunNs < timeoutNs) {
+        TimeUnit.MILLISECONDS.toNanos(ownership.connectionFactory().options().inDoubtTimeoutMs());
+    while (!reconnect() && !healthTracker.isStopped() && time.nanos() - begunNs < timeoutNs) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
     }
     WriterSession found = session;
@@ -291,12 +293,12 @@ public final class GroupCommitWriter implements Runnable {
   private void runMaintenance(WriterJob.MaintenanceJob maintenance) {
     WriterSession open = session;
     if (open == null) {
-      maintenance.fail(SqlFailure.notWritten(condition.reason()));
+      maintenance.fail(SqlFailure.notWritten(healthTracker.reason()));
       return;
     }
     try {
       boolean more = open.withRetries(maintenance.work());
-      condition.written(open.counters());
+      healthTracker.written(open.counters());
       maintenance.done().complete(more);
     } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
@@ -313,31 +315,31 @@ public final class GroupCommitWriter implements Runnable {
     if (session != null) {
       return true;
     }
-    if (condition.isStopped()) {
+    if (healthTracker.isStopped()) {
       return false;
     }
     try {
-      WriterSession opened = WriterSession.open(claim, cache);
+      WriterSession opened = WriterSession.open(ownership, cache);
       session = opened;
-      condition.up(opened.durability());
+      healthTracker.up(opened.durability());
       receiptDispatcher.notifyGrown(opened.grown());
       return true;
     } catch (StoreRewoundException e) {
-      condition.rewound(e);
+      healthTracker.rewound(e);
       return false;
     } catch (SQLException | JdbiException e) {
-      claim.connectFailed(e);
-      if (claim.isReplaced()) {
-        condition.replaced(e);
+      ownership.connectFailed(e);
+      if (ownership.isReplaced()) {
+        healthTracker.replaced(e);
       } else {
-        condition.down(e);
+        healthTracker.down(e);
       }
       return false;
     }
   }
 
   private void onConnectionLost(Exception reason) {
-    condition.down(reason);
+    healthTracker.down(reason);
     dropSession(reason);
   }
 
@@ -347,7 +349,7 @@ public final class GroupCommitWriter implements Runnable {
     cache.tail().clear();
     cache.dueTimeLowerBounds().reset();
     if (lost != null) {
-      claim.sessionEnded(lost.counters().lastGroup, reason);
+      ownership.sessionEnded(lost.counters().lastGroup, reason);
       close(lost);
     }
   }

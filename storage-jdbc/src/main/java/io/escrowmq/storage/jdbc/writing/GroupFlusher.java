@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
   /**
- * Writes all changes except the commit's row in {@code mq_group}, which {@link WriterSession} writes.
- */
+   * Writes all changes except the commit's row in {@code mq_group}, which {@link WriterSession}
+   * writes.
+   */
   void write(GroupOverlay overlay) throws SQLException {
     writeHeads(overlay);
     writeMessages(overlay);
@@ -106,7 +107,7 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
     List<@Nullable Object[]> gone = new ArrayList<>();
     List<@Nullable Object[]> changed = new ArrayList<>();
     List<@Nullable Object[]> fresh = new ArrayList<>();
-    List<@Nullable Object[]> forgotten = new ArrayList<>();
+    List<@Nullable Object[]> replaced = new ArrayList<>();
     List<@Nullable Object[]> decided = new ArrayList<>();
     for (Map.Entry<HoldId, IdState> changedId : overlay.ids.entrySet()) {
       HoldId id = changedId.getKey();
@@ -126,13 +127,13 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
         fresh.add(fresh(overlay, held));
       }
       if (!state.decision.equals(state.decisionBefore)) {
-        writeDecision(id, state, forgotten, decided);
+        writeDecision(id, state, replaced, decided);
       }
     }
     execute(BulkStatement.DELETE_HOLD, gone);
     execute(BulkStatement.RESCHEDULE, changed);
     execute(BulkStatement.INSERT_HOLD, fresh);
-    execute(BulkStatement.DELETE_DECISION, forgotten);
+    execute(BulkStatement.DELETE_DECISION, replaced);
     execute(BulkStatement.INSERT_DECISION, decided);
   }
 
@@ -156,10 +157,10 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
   private static void writeDecision(
       HoldId id,
       IdState state,
-      List<@Nullable Object[]> forgotten,
+      List<@Nullable Object[]> replaced,
       List<@Nullable Object[]> decided) {
     if (state.decisionBefore.state() != HoldStatus.State.UNKNOWN) {
-      forgotten.add(values(HoldIdCodec.uuid(id)));
+      replaced.add(values(HoldIdCodec.uuid(id)));
     }
     HoldStatus decision = state.decision;
     if (decision.state() != HoldStatus.State.UNKNOWN) {

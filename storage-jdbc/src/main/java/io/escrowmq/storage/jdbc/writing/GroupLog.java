@@ -9,12 +9,16 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The table {@code mq_group}, which has one numbered row for each group commit, with the store's counters after that commit. The table also fences former owners: each transaction inserts the row with the next number, so a writer that does not know the newest row cannot commit.
- * 
+ * The table {@code mq_group}, which has one numbered row for each group commit, with the store's
+ * counters after that commit. The table also fences former owners: each transaction inserts the row
+ * with the next number, so a writer that does not know the newest row cannot commit.
+ *
  * <p>Rows are inserted and later deleted, but never updated: a row that every commit updates gets
  * slower without bound while an old snapshot prevents the database from removing its old versions.
- * 
- * <p>A row is inserted only if it follows the newest row. The primary key alone would miss two cases: a former owner that paused for so long that the row with its next number has been deleted again, and a writer whose tables were replaced by a backup.
+ *
+ * <p>A row is inserted only if it follows the newest row. The primary key alone would miss two
+ * cases: a former owner that paused for so long that the row with its next number has been deleted
+ * again, and a writer whose tables were replaced by a backup.
  */
 record GroupLog(Handle handle, SqlDialect dialect) {
 
@@ -54,8 +58,10 @@ record GroupLog(Handle handle, SqlDialect dialect) {
     }
 
     /**
- * Returns an epoch that is higher than all previous ones. If the row has no owner, the previous epoch is unknown, and the row's number serves instead: an epoch never exceeds the number of its first row.
- */
+     * Returns an epoch that is higher than all previous ones. If the row has no owner, the previous
+     * epoch is unknown, and the row's number serves instead: an epoch never exceeds the number of
+     * its first row.
+     */
     long nextEpoch() {
       return (epoch == NO_OWNER ? number() : epoch) + 1;
     }

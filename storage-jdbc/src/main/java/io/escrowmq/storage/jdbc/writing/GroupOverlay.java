@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one group commit sees it: the data that was read from the database, plus the changes of the
- * group's batches so far. {@link GroupBatchEvaluator} modifies the overlay, and {@link
+ * The store as one group commit sees it: the data that was read from the database, plus the changes
+ * of the group's batches so far. {@link GroupBatchEvaluator} modifies the overlay, and {@link
  * GroupFlusher} writes the difference. Not thread-safe.
  */
 final class GroupOverlay {
@@ -36,8 +36,9 @@ final class GroupOverlay {
   record RowKey(String table, Bytes key) {}
 
   /**
- * A message that this group appends to a queue. Either {@code message} has its columns, or {@code hold} identifies the row of {@code mq_hold} from which the database copies them.
- */
+   * A message that this group appends to a queue. Either {@code message} has its columns, or {@code
+   * hold} identifies the row of {@code mq_hold} from which the database copies them.
+   */
   record Visible(
       Head head,
       long offset,
@@ -56,8 +57,9 @@ final class GroupOverlay {
     long next;
 
     /**
- * The first offset of a queue that this group restores from another store; otherwise 0. The queue has no rows below this offset.
- */
+     * The first offset of a queue that this group restores from another store; otherwise 0. The
+     * queue has no rows below this offset.
+     */
     private long first;
 
     private Head(QueueId queue, int id, @Nullable QueueHead before) {
@@ -142,9 +144,7 @@ final class GroupOverlay {
     return heads.containsKey(queue) || committed.find(queue) != null ? head(queue) : null;
   }
 
-  /**
- * Returns the state of a hold id, which {@link GroupPrefetcher} must have loaded.
- */
+  /** Returns the state of a hold id, which {@link GroupPrefetcher} must have loaded. */
   IdState id(HoldId id) {
     IdState state = ids.get(id);
     if (state == null) {
@@ -154,8 +154,9 @@ final class GroupOverlay {
   }
 
   /**
- * Returns the state of a table row. A row that {@link GroupPrefetcher} did not load appears absent, which is harmless because only preconditions read rows.
- */
+   * Returns the state of a table row. A row that {@link GroupPrefetcher} did not load appears
+   * absent, which is harmless because only preconditions read rows.
+   */
   RowState row(RowKey key) {
     return rows.computeIfAbsent(key, ignored -> new RowState(0, null));
   }

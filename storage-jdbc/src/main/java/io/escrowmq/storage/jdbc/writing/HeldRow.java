@@ -12,7 +12,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A held message during a group commit. The properties, as JSON, are needed to index the message when it is released. {@code message} is null if the message is already in the database.
+ * A held message during a group commit. The properties, as JSON, are needed to index the message
+ * when it is released. {@code message} is null if the message is already in the database.
  */
 public record HeldRow(
     HoldEntry entry, int sizeBytes, String properties, @Nullable MessageRow message) {

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs retention: first drops whole buckets, then deletes individual messages, then their index rows and the expired decisions. Buckets are examined on the caller's thread, so that the writer only has to drop them.
- * Thread-safe.
+ * Runs retention: first drops whole buckets, then deletes individual messages, then their index
+ * rows and the expired decisions. Buckets are examined on the caller's thread, so that the writer
+ * only has to drop them. Thread-safe.
  */
 public final class JdbcRetentionTask {
 
@@ -42,7 +43,7 @@ public final class JdbcRetentionTask {
   private final Tables tables;
   private final BucketRegistry bucketRegistry;
   private final RetentionDeleter retentionDeleter;
-  private final StoreHealthTracker condition;
+  private final StoreHealthTracker healthTracker;
   private final RetentionClock clock;
   private final ToldReaders queueReaders = new ToldReaders();
   private @Nullable BucketSummary counted;
@@ -53,14 +54,14 @@ public final class JdbcRetentionTask {
       JobQueue jobs,
       Tables tables,
       RetentionDeleter retentionDeleter,
-      StoreHealthTracker condition,
+      StoreHealthTracker healthTracker,
       RetentionClock clock) {
     this.readerPool = readerPool;
     this.jobs = jobs;
     this.tables = tables;
     this.bucketRegistry = retentionDeleter.bucketRegistry();
     this.retentionDeleter = retentionDeleter;
-    this.condition = condition;
+    this.healthTracker = healthTracker;
     this.clock = clock;
     // Marks old decisions as expired right away, because decisions that expired before a restart
     // may still be in the database.
@@ -93,13 +94,14 @@ public final class JdbcRetentionTask {
     }
     runPages(retentionDeleter::deleteKeys);
     runPages(session -> retentionDeleter.deleteDecisions(session, cutoffs));
-    queueReaders.forgotten(retentionDeleter.takeForgotten());
+    queueReaders.forgotten(retentionDeleter.takeDeletedRanges());
   }
 
   /**
- * Deletes one page of expired messages, and returns true if there may be more. Planning and
- * deleting are separate writer jobs, because the broker is asked in between which messages its consumers still need, and may write to the store while it answers.
- */
+   * Deletes one page of expired messages, and returns true if there may be more. Planning and
+   * deleting are separate writer jobs, because the broker is asked in between which messages its
+   * consumers still need, and may write to the store while it answers.
+   */
   private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
     Map<Integer, Long> planned = new HashMap<>();
     jobs.run(session -> {
@@ -131,7 +133,7 @@ public final class JdbcRetentionTask {
    * Drops the oldest bucket if it has expired. Returns true if the next bucket should be examined.
    */
   private boolean dropOldest(RetentionDeleter.RetentionCutoffs cutoffs) {
-    StoreCounters counters = condition.counters();
+    StoreCounters counters = healthTracker.counters();
     Optional<JdbcBucket> oldest = bucketRegistry.oldestSealed(counters.lastPosition);
     if (oldest.isEmpty()
         || !bucketRegistry.changeable()

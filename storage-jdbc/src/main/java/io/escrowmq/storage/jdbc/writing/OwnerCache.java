@@ -4,7 +4,8 @@ import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 
 /**
- * The caches of the server that owns a store. No other server writes to the store, so the caches need no queries to stay current.
+ * The caches of the server that owns a store. No other server writes to the store, so the caches
+ * need no queries to stay current.
  */
 public record OwnerCache(
     QueueHeadCache queueHeadCache,

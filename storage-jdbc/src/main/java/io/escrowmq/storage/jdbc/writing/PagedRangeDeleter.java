@@ -3,7 +3,10 @@ package io.escrowmq.storage.jdbc.writing;
 import java.sql.SQLException;
 
 /**
- * Deletes the rows whose value in one column is below a rising bound, with a limited number of rows per transaction. Each statement covers a window of values, which shrinks if the statement reaches the row limit and grows otherwise. A backlog is thus deleted without rescanning deleted rows, and without an ordered index, which these columns lack on PostgreSQL. Used by the writer thread only.
+ * Deletes the rows whose value in one column is below a rising bound, with a limited number of rows
+ * per transaction. Each statement covers a window of values, which shrinks if the statement reaches
+ * the row limit and grows otherwise. A backlog is thus deleted without rescanning deleted rows, and
+ * without an ordered index, which these columns lack on PostgreSQL. Used by the writer thread only.
  */
 final class PagedRangeDeleter {
 

@@ -16,8 +16,9 @@ import org.jdbi.v3.core.Handle;
 public final class QueueHeadLoader {
 
   /**
- * Selects every queue with its next offset. The query avoids {@code max(queue_offset)}, for which MariaDB scans every message.
- */
+   * Selects every queue with its next offset. The query avoids {@code max(queue_offset)}, for which
+   * MariaDB scans every message.
+   */
   private static final String ALL =
       "select q.queue_id, q.topic, q.queue_no, q.min_offset, coalesce((select"
           + " m.queue_offset + 1 from mq_message m where m.queue_id = q.queue_id order by"

@@ -51,16 +51,17 @@ public final class RetentionDeleter {
 
   // The position up to which all messages have been deleted. Scans start after it, so that they
   // skip deleted rows, which the database cannot remove while an old snapshot is open.
-  private long messagesGone = -1;
+  private long deletedUpToPosition = -1;
   private final PagedRangeDeleter keys =
       new PagedRangeDeleter("mq_message_key", "key_hash, position", "position");
   private final PagedRangeDeleter expiredDecisions =
       new PagedRangeDeleter("mq_decision", "hold_id", "decided_ms");
-  private Map<QueueId, QueueBounds> forgotten = new HashMap<>();
+  private Map<QueueId, QueueBounds> deletedRanges = new HashMap<>();
 
   /**
- * The store times before which data has expired. Messages from before {@code overdueMs} are deleted row by row, without waiting until their whole bucket can be dropped.
- */
+   * The store times before which data has expired. Messages from before {@code overdueMs} are
+   * deleted row by row, without waiting until their whole bucket can be dropped.
+   */
   public record RetentionCutoffs(long messagesMs, long overdueMs, long decisionsMs) {}
 
   /** Creates a deleter that removes decisions after the given retention. */
@@ -83,7 +84,7 @@ public final class RetentionDeleter {
             clock.storedBefore(policy.maxAge()),
             clock.storedBefore(Duration.ofMillis(bucketRegistry.limits().overdueMs())),
             clock.storedBefore(decisionRetention));
-    decisions.forgetBefore(cutoffs.decisionsMs());
+    decisions.expireBefore(cutoffs.decisionsMs());
     return cutoffs;
   }
 
@@ -91,9 +92,9 @@ public final class RetentionDeleter {
    * Returns the offset ranges that were deleted since the last call. Must not be called while a
    * step is running.
    */
-  Map<QueueId, QueueBounds> takeForgotten() {
-    Map<QueueId, QueueBounds> taken = forgotten;
-    forgotten = new HashMap<>();
+  Map<QueueId, QueueBounds> takeDeletedRanges() {
+    Map<QueueId, QueueBounds> taken = deletedRanges;
+    deletedRanges = new HashMap<>();
     return taken;
   }
 
@@ -129,7 +130,7 @@ public final class RetentionDeleter {
     session.commit(counters);
     bucketRegistry.publish(all.subList(1, all.size()), true);
     publish(raised);
-    messagesGone = Math.max(messagesGone, bucket.end() - 1);
+    deletedUpToPosition = Math.max(deletedUpToPosition, bucket.end() - 1);
     keys.skipTo(bucket.end());
     LOG.info("dropped {} with {} messages", bucket.messages(), summary.messages());
     return Optional.empty();
@@ -177,13 +178,16 @@ public final class RetentionDeleter {
     }
     session
         .handle()
-        .execute("delete from mq_message where position > ? and position <= ?", messagesGone, cut);
+        .execute(
+            "delete from mq_message where position > ? and position <= ?",
+            deletedUpToPosition,
+            cut);
     Map<QueueId, QueueHead> raised = raise(session, minimums);
     session.write(counters);
     session.commit(counters);
     bucketRegistry.deleted();
     publish(raised);
-    messagesGone = cut;
+    deletedUpToPosition = cut;
     return true;
   }
 
@@ -216,7 +220,7 @@ public final class RetentionDeleter {
             .select(
                 "select coalesce(min(position), ?) from mq_message where position > ?",
                 session.counters().lastPosition + 1,
-                messagesGone)
+                deletedUpToPosition)
             .mapTo(long.class)
             .one();
     return keys.deletePage(session, oldest);
@@ -242,7 +246,7 @@ public final class RetentionDeleter {
     String select =
         "select queue_id, queue_offset, position, store_ms, size_bytes from mq_message"
             + " where position > ? order by position fetch first ? rows only";
-    try (Query query = session.handle().select(select, messagesGone, PAGE)) {
+    try (Query query = session.handle().select(select, deletedUpToPosition, PAGE)) {
       return query.scanResultSet((result, _) -> {
         ResultSet row = result.get();
         long cut = -1;
@@ -285,7 +289,7 @@ public final class RetentionDeleter {
   private void publish(Map<QueueId, QueueHead> raised) {
     raised.forEach((queue, after) -> {
       QueueHead before = Objects.requireNonNull(queueHeadCache.find(queue));
-      forgotten.merge(
+      deletedRanges.merge(
           queue,
           new QueueBounds(before.min(), after.min()),
           (first, next) -> new QueueBounds(first.min(), next.max()));

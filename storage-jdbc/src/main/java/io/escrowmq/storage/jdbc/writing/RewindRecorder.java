@@ -13,14 +13,16 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes table rows that describe a rewind (the loss of acknowledged commits by the database). The next broker that opens the store reads those rows.
+ * Writes table rows that describe a rewind (the loss of acknowledged commits by the database). The
+ * next broker that opens the store reads those rows.
  */
 record RewindRecorder(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
 
   /**
- * Writes the rows that describe the rewind, and advances the counters to those of the next group.
- * The positions of lost messages are not reused, because they are part of message ids. They are reused only if the rewind also lost the partition that covers them.
- */
+   * Writes the rows that describe the rewind, and advances the counters to those of the next group.
+   * The positions of lost messages are not reused, because they are part of message ids. They are
+   * reused only if the rewind also lost the partition that covers them.
+   */
   void record(RewindDetector.Detection detection, StoreCounters counters) throws SQLException {
     counters.lastGroup++;
     counters.storeMs = detection.rewind().atMs();

@@ -133,8 +133,9 @@ public final class StoreHealthTracker {
   }
 
   /**
- * Records that the store cannot be used any more, because its database has lost acknowledged commits.
- */
+   * Records that the store cannot be used any more, because its database has lost acknowledged
+   * commits.
+   */
   void rewound(StoreRewoundException reason) {
     stop(
         new StorageHealth(

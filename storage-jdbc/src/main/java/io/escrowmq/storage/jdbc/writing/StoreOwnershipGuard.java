@@ -19,44 +19,45 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 
 /**
- * Decides whether this server may own the store, across all sessions of its writer. Ownership comes from a shard lease or a database lock. If there is neither, the owner adds a heartbeat row to the {@link GroupLog} every second, and a store without new rows counts as unowned. If that assumption is wrong, the {@link GroupLog} still lets only one of two servers commit. A lock is lost with its connection, so after a reconnect this class always checks in the {@link GroupLog} that no other server has written meanwhile. Not thread-safe.
+ * Decides whether this server may own the store, across all sessions of its writer. Ownership comes
+ * from a shard lease or a database lock. If there is neither, the owner adds a heartbeat row to the
+ * {@link GroupLog} every second, and a store without new rows counts as unowned. If that assumption
+ * is wrong, the {@link GroupLog} still lets only one of two servers commit. A lock is lost with its
+ * connection, so after a reconnect this class always checks in the {@link GroupLog} that no other
+ * server has written meanwhile. Not thread-safe.
  */
 public final class StoreOwnershipGuard {
 
   private static final long POLL_INTERVAL_MS = 100;
 
   /**
- * The number of polls without a new heartbeat row after which the owner counts as dead. The polls take four seconds, in which the owner misses three heartbeats.
- */
+   * The number of polls without a new heartbeat row after which the owner counts as dead. The polls
+   * take four seconds, in which the owner misses three heartbeats.
+   */
   private static final int MAX_SILENT_POLLS = 40;
 
   private final ConnectionFactory connectionFactory;
   private final RewindDetector rewindDetector;
 
-  /**
- * The number of the last row that a dead owner added to the {@link GroupLog}.
- */
+  /** The number of the last row that a dead owner added to the {@link GroupLog}. */
   private long silentGroup = -1;
 
   /** The epoch of this server's last session. */
   private long ownEpoch = GroupLog.NO_OWNER;
 
   /**
- * The epoch of this server's latest attempt to start a session. The attempt's first commit may have succeeded even if it reported a failure.
- */
+   * The epoch of this server's latest attempt to start a session. The attempt's first commit may
+   * have succeeded even if it reported a failure.
+   */
   private long triedEpoch = GroupLog.NO_OWNER;
 
-  /**
- * The number of the last group commit of this server's previous session.
- */
+  /** The number of the last group commit of this server's previous session. */
   private long ownGroup;
 
   /** Whether the tables were seen to change or disappear while the database was running. */
   private boolean tablesChanged;
 
-  /**
- * Whether the database has lost acknowledged commits while the store was open.
- */
+  /** Whether the database has lost acknowledged commits while the store was open. */
   private boolean rewound;
 
   /** Whether another server has written to the store while this server had it open. */
@@ -72,8 +73,9 @@ public final class StoreOwnershipGuard {
   }
 
   /**
- * Whether the database has lost acknowledged commits while the store was open, so that the caches are wrong.
- */
+   * Whether the database has lost acknowledged commits while the store was open, so that the caches
+   * are wrong.
+   */
   boolean isRewound() {
     return rewound;
   }
@@ -126,7 +128,7 @@ public final class StoreOwnershipGuard {
    * @throws StoreRewoundException if the database went back in time, and the session must not
    *     record the rewind
    */
-  void follow(Handle handle, Newest newest) throws SQLException {
+  void requireMayContinue(Handle handle, Newest newest) throws SQLException {
     connectionFactory.requireLease(handle);
     if (ownEpoch != GroupLog.NO_OWNER) {
       resume(newest);
@@ -171,8 +173,9 @@ public final class StoreOwnershipGuard {
   }
 
   /**
- * Whether another server wrote the newest row. A row with an earlier epoch than this server's is not enough evidence, because a database crash may have lost this server's non-durable commits.
- */
+   * Whether another server wrote the newest row. A row with an earlier epoch than this server's is
+   * not enough evidence, because a database crash may have lost this server's non-durable commits.
+   */
   private boolean isOfAnotherServer(Newest newest) {
     return newest.epoch() > triedEpoch || (newest.epoch() < ownEpoch && newest.number() > ownGroup);
   }

@@ -10,21 +10,21 @@ public final class StoredDecisions {
   public static final int RELEASED = 1;
   public static final int DISCARDED = 2;
 
-  private volatile long forgottenBeforeMs;
+  private volatile long expiredBeforeMs;
 
   /** Treats decisions made before the given time as expired from now on. */
-  void forgetBefore(long timeMs) {
-    forgottenBeforeMs = timeMs;
+  void expireBefore(long timeMs) {
+    expiredBeforeMs = timeMs;
   }
 
   /** Returns the earliest decision time that is still retained. */
   public long sinceMs() {
-    return forgottenBeforeMs;
+    return expiredBeforeMs;
   }
 
   /** Returns the decision, or {@code UNKNOWN} if it has expired. */
-  public HoldStatus remembered(HoldStatus decision) {
-    return decision.decidedAtMs() < forgottenBeforeMs ? HoldStatus.UNKNOWN : decision;
+  public HoldStatus unlessExpired(HoldStatus decision) {
+    return decision.decidedAtMs() < expiredBeforeMs ? HoldStatus.UNKNOWN : decision;
   }
 
   public static int codeOf(HoldStatus decision) {

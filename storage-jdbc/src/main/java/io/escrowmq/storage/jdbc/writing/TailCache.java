@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the newest committed messages in memory, so that consumers that keep up do not read from
- * the database. It holds a gapless range of offsets for each queue, and also the newest held messages, because releasing a held message copies it inside the database, so that the writer never sees its bytes again. Filled by
- * the writer thread and read by any thread.
- * 
+ * the database. It holds a gapless range of offsets for each queue, and also the newest held
+ * messages, because releasing a held message copies it inside the database, so that the writer
+ * never sees its bytes again. Filled by the writer thread and read by any thread.
+ *
  * <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a
  * whole. The cache therefore consists of a few large arrays that the garbage collector neither
  * copies nor scans.
@@ -76,8 +77,9 @@ public final class TailCache {
   }
 
   /**
- * Caches the messages of a committed group. Must be called before readers can see the new queue offsets.
- */
+   * Caches the messages of a committed group. Must be called before readers can see the new queue
+   * offsets.
+   */
   public void keep(GroupOverlay committed) {
     if (maxBytes > 0) {
       committed.visible.forEach(this::keep);
@@ -191,7 +193,7 @@ public final class TailCache {
   /** The locations of a queue's newest messages, in a ring buffer. Thread-safe. */
   private static final class Window {
     private @Nullable Slab[] slabs = new Slab[4];
-    private int[] places = new int[4];
+    private int[] slabOffsets = new int[4];
     private int head;
     private int size;
     private long first;
@@ -204,11 +206,11 @@ public final class TailCache {
         }
         first = offset;
       }
-      if (size == places.length) {
+      if (size == slabOffsets.length) {
         grow();
       }
       slabs[index(size)] = recordLocation.slab;
-      places[index(size)] = recordLocation.at;
+      slabOffsets[index(size)] = recordLocation.at;
       size++;
     }
 
@@ -246,11 +248,11 @@ public final class TailCache {
       if (slab == null) {
         throw new IllegalStateException("no message at offset " + (first + number));
       }
-      return new RecordLocation(slab, places[index(number)]).message();
+      return new RecordLocation(slab, slabOffsets[index(number)]).message();
     }
 
     private int index(int number) {
-      return (head + number) % places.length;
+      return (head + number) % slabOffsets.length;
     }
 
     private void removeFirst() {
@@ -262,13 +264,13 @@ public final class TailCache {
 
     private void grow() {
       @Nullable Slab[] moreSlabs = new Slab[2 * size];
-      int[] morePlaces = new int[2 * size];
+      int[] moreOffsets = new int[2 * size];
       for (int i = 0; i < size; i++) {
         moreSlabs[i] = slabs[index(i)];
-        morePlaces[i] = places[index(i)];
+        moreOffsets[i] = slabOffsets[index(i)];
       }
       slabs = moreSlabs;
-      places = morePlaces;
+      slabOffsets = moreOffsets;
       head = 0;
     }
   }

@@ -21,7 +21,7 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
 
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreHealthTracker condition;
+  private final StoreHealthTracker healthTracker;
   private final TimeSource time;
   private final long deadlineNs;
   private final ScheduledExecutorService thread =
@@ -33,12 +33,12 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
   public WriteDeadlineWatchdog(
       JobQueue jobs,
       ReceiptDispatcher receiptDispatcher,
-      StoreHealthTracker condition,
+      StoreHealthTracker healthTracker,
       TimeSource time,
       long deadlineMs) {
     this.jobs = jobs;
     this.receiptDispatcher = receiptDispatcher;
-    this.condition = condition;
+    this.healthTracker = healthTracker;
     this.time = time;
     this.deadlineNs = TimeUnit.MILLISECONDS.toNanos(deadlineMs);
     this.lastCheckNs = time.nanos();
@@ -62,7 +62,7 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
   /** Records that the writer has finished. */
   public synchronized void workFinished() {
     work = null;
-    condition.onResponse();
+    healthTracker.onResponse();
   }
 
   /** Runs one check. The thread does this many times per deadline. */
@@ -82,14 +82,14 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
       receiptDispatcher.fail(
           waiting,
           SqlFailure.notWritten(
-              condition.isDown() ? condition.reason() : "the database does not keep up"));
+              healthTracker.isDown() ? healthTracker.reason() : "the database does not keep up"));
     }
     Work current = work;
     if (current == null || now - current.sinceNs < deadlineNs / 5) {
       return;
     }
     if (now - current.sinceNs > deadlineNs) {
-      condition.onHang(Duration.ofNanos(now - current.sinceNs));
+      healthTracker.onHang(Duration.ofNanos(now - current.sinceNs));
     }
     List<WriterJob.Write> overdue =
         current.writerJobs.stream()

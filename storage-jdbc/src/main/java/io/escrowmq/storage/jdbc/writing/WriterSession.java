@@ -41,14 +41,14 @@ public final class WriterSession {
 
   private WriterSession(
       Handle handle,
-      StoreOwnershipGuard claim,
+      StoreOwnershipGuard ownership,
       QueueHeadCache queueHeadCache,
       BucketRegistry bucketRegistry,
       InitialState initial,
       StoreCounters counters) {
     this.handle = handle;
-    this.dialect = claim.connectionFactory().dialect();
-    this.rewindDetector = claim.rewindDetector();
+    this.dialect = ownership.connectionFactory().dialect();
+    this.rewindDetector = ownership.rewindDetector();
     this.queueHeadCache = queueHeadCache;
     this.bucketRegistry = bucketRegistry;
     this.groups = new GroupLog(handle, dialect);
@@ -73,14 +73,16 @@ public final class WriterSession {
   }
 
   /**
- * A group that is ready to commit.
- * 
- * @param overlay the group's changes
- * @param results one result per job
- * @param changes false if there is nothing to commit
- * @param durable whether the commit must reach the disk
- * @param significant whether the loss of this commit must be reported as data loss. False for a non-durable commit that neither appends messages nor changes the number of holds, such as a count of check-backs
- */
+   * A group that is ready to commit.
+   *
+   * @param overlay the group's changes
+   * @param results one result per job
+   * @param changes false if there is nothing to commit
+   * @param durable whether the commit must reach the disk
+   * @param significant whether the loss of this commit must be reported as data loss. False for a
+   *     non-durable commit that neither appends messages nor changes the number of holds, such as a
+   *     count of check-backs
+   */
   public record PreparedGroup(
       GroupOverlay overlay,
       List<WriterJob.Write> group,
@@ -90,25 +92,25 @@ public final class WriterSession {
       boolean significant) {}
 
   /**
- * Connects, takes ownership of the store unless another server has it, and reads the heads and
- * counters. If the database has lost acknowledged commits, records the loss in the store.
- * 
- * @throws StoreRewoundException if the database went back in time since the previous session
- */
-  public static WriterSession open(StoreOwnershipGuard claim, OwnerCache cache)
+   * Connects, takes ownership of the store unless another server has it, and reads the heads and
+   * counters. If the database has lost acknowledged commits, records the loss in the store.
+   *
+   * @throws StoreRewoundException if the database went back in time since the previous session
+   */
+  public static WriterSession open(StoreOwnershipGuard ownership, OwnerCache cache)
       throws SQLException {
     return SerializationRetrier.withRetries(
-        () -> open(claim, cache.queueHeadCache(), cache.bucketRegistry()));
+        () -> open(ownership, cache.queueHeadCache(), cache.bucketRegistry()));
   }
 
   private static WriterSession open(
-      StoreOwnershipGuard claim, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
+      StoreOwnershipGuard ownership, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
       throws SQLException {
-    Handle handle = claim.connectionFactory().open("writer");
+    Handle handle = ownership.connectionFactory().open("writer");
     try {
-      SqlDialect dialect = claim.connectionFactory().dialect();
+      SqlDialect dialect = ownership.connectionFactory().dialect();
       GroupLog groups = new GroupLog(handle, dialect);
-      claim.begin(handle, groups);
+      ownership.begin(handle, groups);
       dialect.prepareWriter(handle);
       CommitDurability durability = CommitDurability.of(dialect, handle);
       // Auto-commit stays off, and transactions end on the connection. Handle.begin() and commit()
@@ -116,7 +118,7 @@ public final class WriterSession {
       // begin(), Handle.commit() and rollback() do nothing.
       handle.getConnection().setAutoCommit(false);
       GroupLog.Newest newest = groups.newest();
-      claim.follow(handle, newest);
+      ownership.requireMayContinue(handle, newest);
       StoreCounters counters = newest.counters().copy();
       counters.lastGroup++;
       // From here on, no other session can commit a group that this session does not know of.
@@ -124,27 +126,27 @@ public final class WriterSession {
       BucketRotation rotation =
           BucketRotation.begin(handle, dialect, bucketRegistry, counters.lastPosition);
       Map<QueueId, QueueHead> ends = QueueHeadLoader.read(handle, bucketRegistry.all());
-      claim.requireCompleteTables(ends);
+      ownership.requireCompleteTables(ends);
       Optional<RewindDetector.Detection> rewind =
-          claim.rewindDetector().detect(newest.counters().mark(), ends);
+          ownership.rewindDetector().detect(newest.counters().mark(), ends);
       if (rewind.isPresent()) {
         new RewindRecorder(handle, dialect, bucketRegistry).record(rewind.get(), counters);
         // After a rewind of an open store, this server must reopen the store. Mark the store as
         // unowned, so that the server does not wait for its own heartbeats to time out.
-        groups.add(claim.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
+        groups.add(ownership.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
       }
-      claim.beforeFirstCommit(newest.nextEpoch());
+      ownership.beforeFirstCommit(newest.nextEpoch());
       handle.getConnection().commit();
       dialect.ensureDurability(handle, true);
-      if (claim.isRewound()) {
+      if (ownership.isRewound()) {
         throw new StoreRewoundException(true);
       }
-      claim.afterFirstCommit();
+      ownership.afterFirstCommit();
       InitialState initialState =
           new InitialState(newest, publish(ends, queueHeadCache), rotation, durability);
-      claim.rewindDetector().sessionStarted(counters.mark());
+      ownership.rewindDetector().sessionStarted(counters.mark());
       return new WriterSession(
-          handle, claim, queueHeadCache, bucketRegistry, initialState, counters);
+          handle, ownership, queueHeadCache, bucketRegistry, initialState, counters);
     } catch (SQLException | RuntimeException e) {
       handle.close();
       throw e;
@@ -205,8 +207,8 @@ public final class WriterSession {
       try {
         WriteReceipt receipt = work.apply(job.batch());
         changes |= receipt.applied();
-        if (receipt.applied() && job.batch().taken().isPresent()) {
-          job.batch().taken().get().take(handle);
+        if (receipt.applied() && job.batch().intakeRows().isPresent()) {
+          job.batch().intakeRows().get().delete(handle);
         }
         results.add(new BatchResult.Receipt(receipt));
       } catch (StorageException.Fenced fenced) {
@@ -274,8 +276,9 @@ public final class WriterSession {
   }
 
   /**
- * Inserts the counters as the next row of the {@link GroupLog}. Throws if another session has taken the store over.
- */
+   * Inserts the counters as the next row of the {@link GroupLog}. Throws if another session has
+   * taken the store over.
+   */
   public void write(StoreCounters changed) throws SQLException {
     changed.lastGroup = counters.lastGroup + 1;
     groups.add(epoch(), changed);
@@ -295,7 +298,7 @@ public final class WriterSession {
    */
   public void ping() throws SQLException {
     if (needsHeartbeats()) {
-      mark(epoch());
+      commitEmptyGroup(epoch());
       return;
     }
     long newest = groups.newest().number();
@@ -316,14 +319,15 @@ public final class WriterSession {
    */
   public void leave() throws SQLException {
     if (needsHeartbeats()) {
-      mark(GroupLog.NO_OWNER);
+      commitEmptyGroup(GroupLog.NO_OWNER);
     }
   }
 
   /**
- * Commits only a new row of the {@link GroupLog} with the given epoch, as a heartbeat or to release the store.
- */
-  private void mark(long epoch) throws SQLException {
+   * Commits only a new row of the {@link GroupLog} with the given epoch, as a heartbeat or to
+   * release the store.
+   */
+  private void commitEmptyGroup(long epoch) throws SQLException {
     boolean _ =
         withRetries(_ -> {
           StoreCounters same = counters.copy();

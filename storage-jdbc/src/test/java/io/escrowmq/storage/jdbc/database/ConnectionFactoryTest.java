@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies how a server handles a database that is not ready when it starts.
- */
+/** Verifies how a server handles a database that is not ready when it starts. */
 final class ConnectionFactoryTest {
 
   private static final String RECOVERS = "57P03";
@@ -47,8 +45,9 @@ final class ConnectionFactoryTest {
   }
 
   /**
- * Reports an ongoing recovery for the first two connection attempts, and a different error afterwards.
- */
+   * Reports an ongoing recovery for the first two connection attempts, and a different error
+   * afterwards.
+   */
   private static void refuse(ServerSocket database, AtomicInteger questions) {
     while (!database.isClosed()) {
       try (Socket client = database.accept()) {

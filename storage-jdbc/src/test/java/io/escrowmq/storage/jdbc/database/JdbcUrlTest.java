@@ -18,16 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Verifies the parsing of URLs, and that no message reveals a URL's password.
- */
+/** Verifies the parsing of URLs, and that no message reveals a URL's password. */
 class JdbcUrlTest {
 
   @TempDir private Path directory;
 
-  /**
- * None of these databases exists. The password is {@code s3cret}, or has {@code t0p} in it.
- */
+  /** None of these databases exists. The password is {@code s3cret}, or has {@code t0p} in it. */
   @ParameterizedTest
   @ValueSource(
       strings = {

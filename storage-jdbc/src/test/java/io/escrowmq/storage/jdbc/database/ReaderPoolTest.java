@@ -7,17 +7,13 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/**
- * The class is public because H2 calls one of its methods for each new connection.
- */
+/** The class is public because H2 calls one of its methods for each new connection. */
 public class ReaderPoolTest {
 
   private static final CountDownLatch OPENING = new CountDownLatch(1);
   private static final CountDownLatch OPENED = new CountDownLatch(1);
 
-  /**
- * Called by H2 while it opens a connection.
- */
+  /** Called by H2 while it opens a connection. */
   public static void open() throws InterruptedException {
     OPENING.countDown();
     OPENED.await();

@@ -13,9 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Verifies the dialect logic that needs no database.
- */
+/** Verifies the dialect logic that needs no database. */
 class SqlDialectTest {
 
   private static final SqlDialect MARIADB =
@@ -76,8 +74,9 @@ class SqlDialectTest {
   }
 
   /**
- * A failed commit may be retried without checking its outcome only if it was certainly rolled back.
- */
+   * A failed commit may be retried without checking its outcome only if it was certainly rolled
+   * back.
+   */
   @Test
   void aCommitThatFailedMayHaveHappenedOnSeveralNodes() {
     SQLException deadlock = new SQLException("deadlock", "40001", 1213);

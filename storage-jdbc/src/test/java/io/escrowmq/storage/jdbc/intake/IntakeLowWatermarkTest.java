@@ -10,17 +10,13 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies which intake rows a poll may skip.
- */
+/** Verifies which intake rows a poll may skip. */
 final class IntakeLowWatermarkTest {
 
   private final IntakeLowWatermark floor = new IntakeLowWatermark(0);
   private long nowNs;
 
-  /**
- * Simulates a poll after the given time, while the given transactions are inserting.
- */
+  /** Simulates a poll after the given time, while the given transactions are inserting. */
   private void look(Duration later, Set<String> writers, long... ids) {
     nowNs += later.toNanos();
     if (floor.beginPoll(nowNs)) {

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.storage.HoldKind;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that a lower bound rises over empty time ranges, but never past a hold.
- */
+/** Verifies that a lower bound rises over empty time ranges, but never past a hold. */
 class DueTimeLowerBoundsTest {
 
   private final DueTimeLowerBounds floors = new DueTimeLowerBounds();

@@ -25,9 +25,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that the cache returns only committed messages, whatever it has evicted.
- */
+/** Verifies that the cache returns only committed messages, whatever it has evicted. */
 class TailCacheTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

@@ -14,9 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies when the watchdog fails writes and reports the database as hanging.
- */
+/** Verifies when the watchdog fails writes and reports the database as hanging. */
 class WriteDeadlineWatchdogTest {
 
   private static final long DEADLINE_MS = 1_000;

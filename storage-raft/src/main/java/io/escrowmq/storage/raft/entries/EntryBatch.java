@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that are written to a file together and synced once. Every write consists of whole blocks
- * in aligned memory, with zeros after the last entry. Direct I/O requires whole blocks. Without direct I/O, they spare the kernel from reading a block of a reused file before a partial overwrite.
+ * in aligned memory, with zeros after the last entry. Direct I/O requires whole blocks. Without
+ * direct I/O, they spare the kernel from reading a block of a reused file before a partial
+ * overwrite.
  */
 final class EntryBatch {
 
@@ -19,7 +21,7 @@ final class EntryBatch {
 
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
-  private final List<EntryRecordHeader> heads = new ArrayList<>();
+  private final List<EntryRecordHeader> headers = new ArrayList<>();
   private final ByteBuffer buffer =
       ByteBuffer.allocateDirect(BUFFER_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
 
@@ -31,7 +33,7 @@ final class EntryBatch {
 
   /** Clears the batch and positions it at the end of the file. */
   void begin(EntryFile file) throws IOException {
-    heads.clear();
+    headers.clear();
     if (file.equals(bufferedFile) && file.end() == end()) {
       return;
     }
@@ -45,8 +47,8 @@ final class EntryBatch {
   }
 
   /** Returns the entries' record headers, in order. */
-  List<EntryRecordHeader> heads() {
-    return heads;
+  List<EntryRecordHeader> headers() {
+    return headers;
   }
 
   /** Returns the file position after the entries. */
@@ -63,7 +65,7 @@ final class EntryBatch {
     put(file, ByteBuffer.wrap(data.bytes()));
     put(file, data.suffix().duplicate());
     buffer.put(ZEROS, 0, (int) (end - end()));
-    heads.add(head);
+    headers.add(head);
   }
 
   private void put(EntryFile file, ByteBuffer source) throws IOException {

@@ -3,8 +3,10 @@ package io.escrowmq.storage.raft.entries;
 import java.nio.ByteBuffer;
 
 /**
- * The content of a Raft entry, which must not be modified. {@code marked} is set for a configuration entry, so that {@link EntryLog#marked} finds it without reading all entries. The content is {@code bytes} followed by the remaining bytes of {@code suffix},
- * so that a large payload need not be copied behind its header.
+ * The content of a Raft entry, which must not be modified. {@code marked} is set for a
+ * configuration entry, so that {@link EntryLog#marked} finds it without reading all entries. The
+ * content is {@code bytes} followed by the remaining bytes of {@code suffix}, so that a large
+ * payload need not be copied behind its header.
  */
 @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
 public record EntryData(byte[] bytes, ByteBuffer suffix, boolean marked) {

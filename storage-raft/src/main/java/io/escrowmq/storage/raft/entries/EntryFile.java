@@ -102,8 +102,9 @@ final class EntryFile implements Closeable {
   }
 
   /**
- * Empties the file and writes a header that makes it the newest file of the log. The header is synced before this method returns.
- */
+   * Empties the file and writes a header that makes it the newest file of the log. The header is
+   * synced before this method returns.
+   */
   void begin(long number, FileHeader previous, long first, long kept) throws IOException {
     header = new FileHeader(number, previous.number(), first, kept, header.writes() + 1);
     count = 0;

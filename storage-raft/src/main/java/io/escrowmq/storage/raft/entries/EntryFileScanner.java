@@ -57,9 +57,11 @@ final class EntryFileScanner {
   }
 
   /**
- * Recovers the entries of the newest file, and returns the open count to write into subsequent records (see {@link EntryRecordHeader}). The intact records of an interrupted write are kept, and are rewritten and
- * synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
- */
+   * Recovers the entries of the newest file, and returns the open count to write into subsequent
+   * records (see {@link EntryRecordHeader}). The intact records of an interrupted write are kept,
+   * and are rewritten and synced because they may exist only in the page cache. Throws if a synced
+   * entry is corrupt.
+   */
   int readNewest() throws IOException {
     EntryRecordHeader last = null;
     EntryRecordHeader head = head(file.end());
@@ -68,18 +70,19 @@ final class EntryFileScanner {
       last = head;
       head = head(file.end());
     }
-    int opening = last == null ? 0 : last.opening();
-    opening = Math.max(opening, maxOpeningAfterEnd());
+    int openCount = last == null ? 0 : last.openCount();
+    openCount = Math.max(openCount, maxOpenCountAfterEnd());
     file.writeHeader();
     if (last != null) {
       rewriteFrom(Math.max(file.header().first(), last.synced() + 1));
     }
     file.force();
-    return opening + 1;
+    return openCount + 1;
   }
 
   private boolean follows(EntryRecordHeader head, @Nullable EntryRecordHeader last) {
-    return head.index() == file.last() + 1 && (last == null || head.opening() >= last.opening());
+    return head.index() == file.last() + 1
+        && (last == null || head.openCount() >= last.openCount());
   }
 
   /** Returns the record header at the position, or null if there is none. */
@@ -106,11 +109,10 @@ final class EntryFileScanner {
   }
 
   /**
- * Returns the highest open count among the records after the last intact record, or 0 if
- * there are none. Throws if one of those records shows that more entries were synced than were
- * found.
- */
-  private int maxOpeningAfterEnd() throws IOException {
+   * Returns the highest open count among the records after the last intact record, or 0 if there
+   * are none. Throws if one of those records shows that more entries were synced than were found.
+   */
+  private int maxOpenCountAfterEnd() throws IOException {
     int newest = 0;
     long last = file.last();
     for (long at = file.end(); fill(at, EntryRecordHeader.BYTES); at += ALIGNMENT) {
@@ -119,7 +121,7 @@ final class EntryFileScanner {
         if (head != null && head.synced() > last) {
           throw damaged();
         }
-        newest = Math.max(newest, head == null ? 0 : head.opening());
+        newest = Math.max(newest, head == null ? 0 : head.openCount());
       }
     }
     return newest;

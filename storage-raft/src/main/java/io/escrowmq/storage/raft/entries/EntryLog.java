@@ -43,7 +43,7 @@ public final class EntryLog implements AutoCloseable {
   private final Deque<EntryFile> spare = new ArrayDeque<>();
   private final EntryBatch batch = new EntryBatch();
   private long newestNumber;
-  private int opening;
+  private int openCount;
   private volatile long first;
   private volatile long last;
   private boolean failed;
@@ -106,7 +106,7 @@ public final class EntryLog implements AutoCloseable {
     for (int i = 0; i < files.size() - 1; i++) {
       new EntryFileScanner(files.get(i)).readFull(files.get(i + 1).header().first() - 1);
     }
-    opening = new EntryFileScanner(newest).readNewest();
+    openCount = new EntryFileScanner(newest).readNewest();
     last = newest.last();
     disk.forceDirectory(directory); // the newest file's directory entry may not be durable yet
     deleteSpares();
@@ -129,8 +129,8 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
- * Returns the indexes of the entries that were appended with {@link EntryData#marked}, in order.
- */
+   * Returns the indexes of the entries that were appended with {@link EntryData#marked}, in order.
+   */
   public List<Long> marked() {
     lock.readLock().lock();
     try {
@@ -179,12 +179,12 @@ public final class EntryLog implements AutoCloseable {
           replaceFrom(files.size(), next);
           batch.begin(files.getLast());
         }
-        long index = last + batch.heads().size() + 1;
+        long index = last + batch.headers().size() + 1;
 
         batch.add(
             files.getLast(),
             new EntryRecordHeader(
-                entryData.length(), index, last, opening, entryData.marked(), entryData.crc()),
+                entryData.length(), index, last, openCount, entryData.marked(), entryData.crc()),
             entryData);
       }
       finishBatch();
@@ -196,7 +196,7 @@ public final class EntryLog implements AutoCloseable {
     batch.sync(file);
     lock.writeLock().lock();
     try {
-      batch.heads().forEach(file::add);
+      batch.headers().forEach(file::add);
       last = file.last();
     } finally {
       lock.writeLock().unlock();
@@ -256,8 +256,9 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
- * Starts a new or reused file for the entries from the given index on. The file's header and directory entry are synced before this method returns.
- */
+   * Starts a new or reused file for the entries from the given index on. The file's header and
+   * directory entry are synced before this method returns.
+   */
   private EntryFile begin(long index, FileHeader previous, long kept) throws IOException {
     newestNumber++;
     EntryFile file = spare.poll();

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 0 CRC32C of the file's number and bytes 4 to 40  4 length of the entry  8 index
- * 16 last index synced before this write  24 opening  28 1 if marked  32 CRC32C of the entry
+ * 16 last index synced before this write  24 open count  28 1 if marked  32 CRC32C of the entry
  * </pre>
  *
- * {@code opening} counts how often the file had been opened, so leftovers of an interrupted write
+ * {@code openCount} counts how often the file had been opened, so leftovers of an interrupted write
  * have a lower value than later records. Marked entries are collected when the log is opened.
  */
 record EntryRecordHeader(
-    int length, long index, long synced, int opening, boolean marked, int bodyCrc) {
+    int length, long index, long synced, int openCount, boolean marked, int bodyCrc) {
 
   static final int BYTES = 40;
   private static final int ALIGNMENT = 8;
@@ -33,7 +33,7 @@ record EntryRecordHeader(
   void encode(long file, ByteBuffer target) {
     int at = target.position();
     target.putInt(0).putInt(length).putLong(index).putLong(synced);
-    target.putInt(opening).putInt(marked ? 1 : 0).putInt(bodyCrc).putInt(0);
+    target.putInt(openCount).putInt(marked ? 1 : 0).putInt(bodyCrc).putInt(0);
     target.putInt(at, crc(file, target, at));
   }
 

@@ -51,7 +51,7 @@ record FileHeader(long number, long previous, long first, long kept, long writes
   /** Returns the newest intact header of a page, or empty if there is none. */
   static Optional<FileHeader> decode(ByteBuffer page) {
     return IntStream.range(0, SLOTS)
-        .map(place -> place * SLOT_BYTES)
+        .map(slot -> slot * SLOT_BYTES)
         .filter(at ->
             page.limit() >= at + END
                 && page.getLong(at) == MAGIC

@@ -17,22 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Negotiates the format version of the replicated log during a rolling upgrade, for all shards. The version is raised in two steps, and never lowered. When all
- * members report that they can read a format, each member <em>requires</em> it, and refuses members
- * that cannot read it. When all members report that they require the format, leaders <em>write</em>
- * it. So every later leader refuses an earlier version before the first frame of the format exists.
- * A step takes effect only after it has been stored. Thread-safe.
+ * Negotiates the format version of the replicated log during a rolling upgrade, for all shards. The
+ * version is raised in two steps, and never lowered. When all members report that they can read a
+ * format, each member <em>requires</em> it, and refuses members that cannot read it. When all
+ * members report that they require the format, leaders <em>write</em> it. So every later leader
+ * refuses an earlier version before the first frame of the format exists. A step takes effect only
+ * after it has been stored. Thread-safe.
  */
 public final class ClusterFormat {
 
-  /**
- * The format of releases whose heartbeats report no format.
- */
+  /** The format of releases whose heartbeats report no format. */
   public static final int FIRST = 1;
 
   /**
- * The format in which frames may contain record batches. Stores of this format also have files that a server of format 1 cannot read.
- */
+   * The format in which frames may contain record batches. Stores of this format also have files
+   * that a server of format 1 cannot read.
+   */
   public static final int RECORD_BATCHES = 2;
 
   /** The newest format that this version reads. */
@@ -170,11 +170,12 @@ public final class ClusterFormat {
   }
 
   /**
- * Raises the required and the written format as far as the members' reports allow. Returns whether this member's report has changed.
- * 
- * @param others the addresses of all other members, including those that are down or joining
- * @param reports the recent reports by address; reports of other addresses are ignored
- */
+   * Raises the required and the written format as far as the members' reports allow. Returns
+   * whether this member's report has changed.
+   *
+   * @param others the addresses of all other members, including those that are down or joining
+   * @param reports the recent reports by address; reports of other addresses are ignored
+   */
   public synchronized boolean advance(Set<String> others, Map<String, FormatReport> reports) {
     int readableByAll = NEWEST;
     int requiredByAll = NEWEST;
@@ -194,8 +195,9 @@ public final class ClusterFormat {
   }
 
   /**
- * Returns the members that delay the upgrade, because they have not reported that they read the newest format. Empty once that format is written.
- */
+   * Returns the members that delay the upgrade, because they have not reported that they read the
+   * newest format. Empty once that format is written.
+   */
   public List<String> awaited(Set<String> others, Map<String, FormatReport> reports) {
     return own.written() == NEWEST
         ? List.of()

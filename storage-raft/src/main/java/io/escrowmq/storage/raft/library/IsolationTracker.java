@@ -6,7 +6,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks whether this member has just reconnected after a network partition. Such a member stays out of elections for a grace period, in which the leader can reach it; otherwise its vote could help a member that missed one heartbeat to depose a healthy leader. The grace period is granted only once until a leader is known again. Without that limit, the long pauses between election attempts would each look like a partition, and no leader would ever be elected. Thread-safe.
+ * Tracks whether this member has just reconnected after a network partition. Such a member stays
+ * out of elections for a grace period, in which the leader can reach it; otherwise its vote could
+ * help a member that missed one heartbeat to depose a healthy leader. The grace period is granted
+ * only once until a leader is known again. Without that limit, the long pauses between election
+ * attempts would each look like a partition, and no leader would ever be elected. Thread-safe.
  */
 final class IsolationTracker {
 
@@ -84,10 +88,11 @@ final class IsolationTracker {
   }
 
   /**
- * Whether this member should still stay out of elections after a partition. The grace period ends early if all other members have requested a vote, because none of them can then be the leader.
- * 
- * @param others the number of other members
- */
+   * Whether this member should still stay out of elections after a partition. The grace period ends
+   * early if all other members have requested a vote, because none of them can then be the leader.
+   *
+   * @param others the number of other members
+   */
   synchronized boolean isInGracePeriod(Duration election, int others) {
     return wasCutOff
         && clock.nanos() - endedNanos < GRACE_TIMEOUTS * election.toNanos()

@@ -22,7 +22,7 @@ public final class JvmSignalGuard {
    * Lets JRaft install its handler and then restores the JVM's. Must be called before any node is
    * created. Returns false if this JVM does not have the signal.
    */
-  public static boolean keep() {
+  public static boolean preserveHandler() {
     return KEPT;
   }
 

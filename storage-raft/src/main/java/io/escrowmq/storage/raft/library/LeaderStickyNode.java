@@ -53,8 +53,9 @@ public class LeaderStickyNode extends NodeImpl {
   }
 
   /**
- * Returns the request to send. A vote request during a leadership transfer gets an extra field, which tells voters to grant it although they have just heard from the leader.
- */
+   * Returns the request to send. A vote request during a leadership transfer gets an extra field,
+   * which tells voters to grant it although they have just heard from the leader.
+   */
   public static Object markIfTransfer(Object request) {
     return request instanceof RequestVoteRequest vote && LEADERSHIP_TRANSFER.isBound()
         ? withTransferMark(vote)

@@ -22,7 +22,7 @@ public final class MajorityLease {
    * The fraction of the election timeout that is trusted, which allows for clock drift between
    * machines.
    */
-  private static final double TRUSTED_SHARE = 0.9;
+  private static final double TRUSTED_FRACTION = 0.9;
 
   /** The number of renewals per lease duration. Each renewal is a message to every member. */
   private static final int RENEWALS_PER_LEASE = 4;
@@ -48,7 +48,7 @@ public final class MajorityLease {
   public MajorityLease(Node node, TimeSource clock, Duration electionTimeout) {
     this.node = node;
     this.clock = clock;
-    this.trustedNanos = (long) (electionTimeout.toNanos() * TRUSTED_SHARE);
+    this.trustedNanos = (long) (electionTimeout.toNanos() * TRUSTED_FRACTION);
     this.origin = clock.nanos();
   }
 

@@ -11,7 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Gives JRaft its default components, except for the log and vote storage, which are replaced by faster ones because every commit and election waits for their syncs.
+ * Gives JRaft its default components, except for the log and vote storage, which are replaced by
+ * faster ones because every commit and election waits for their syncs.
  */
 public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 

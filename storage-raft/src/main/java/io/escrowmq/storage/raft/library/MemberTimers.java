@@ -47,8 +47,9 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
   }
 
   /**
- * Returns a timer that lets a candidate wait longer for votes, because each voter syncs its vote file twice before it responds.
- */
+   * Returns a timer that lets a candidate wait longer for votes, because each voter syncs its vote
+   * file twice before it responds.
+   */
   @Override
   public Timer getVoteTimer(boolean shared, String name) {
     return new SlowerTimer(createTimer(name), () -> VOTE_TIMEOUT_FACTOR);

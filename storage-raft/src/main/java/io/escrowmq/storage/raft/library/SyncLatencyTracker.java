@@ -20,9 +20,7 @@ public final class SyncLatencyTracker {
 
   private volatile long lastNanos;
 
-  /**
- * The moving average of the sync time. Guarded by this.
- */
+  /** The moving average of the sync time. Guarded by this. */
   private double typicalNanos;
 
   /** The time at which the last sync ended, if there was one. Guarded by this. */

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
- * Lets an offline command write to a replica outside any Raft group, by acting as a leader that commits every log chunk immediately.
+ * Lets an offline command write to a replica outside any Raft group, by acting as a leader that
+ * commits every log chunk immediately.
  */
 public final class OfflineLeader implements LogConsensus {
   private final ReplicaStore store;
@@ -36,10 +37,11 @@ public final class OfflineLeader implements LogConsensus {
   }
 
   /**
- * Writes a batch durably into a store that has just been opened. Blocks.
- * 
- * @param copier makes a deep copy of a chunk, whose frames are valid only while it is being proposed
- */
+   * Writes a batch durably into a store that has just been opened. Blocks.
+   *
+   * @param copier makes a deep copy of a chunk, whose frames are valid only while it is being
+   *     proposed
+   */
   public static void write(ReplicaStore store, WriteBatch batch, UnaryOperator<LogChunk> copier) {
     ReplicaCheckpoint last = store.lastCheckpoint();
     store.loaded(new ReplicaCheckpoint(last.storeId(), last.entry(), store.end(), last.first()));

@@ -15,16 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes the promotion of a standby as a {@link StoreRewind}: the standby may lack any number of the old cluster's latest messages. The broker then corrects consumers whose
- * positions lie among the lost messages, and fences stream tasks. Blocks.
+ * Describes the promotion of a standby as a {@link StoreRewind}: the standby may lack any number of
+ * the old cluster's latest messages. The broker then corrects consumers whose positions lie among
+ * the lost messages, and fences stream tasks. Blocks.
  */
 public final class PromotionRewind {
 
   private PromotionRewind() {}
 
-  /**
- * Returns a rewind in which each queue may have lost messages after its current end.
- */
+  /** Returns a rewind in which each queue may have lost messages after its current end. */
   public static StoreRewind of(MessageLog log, long nowMs) {
     SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
     long newestMs = 0;

@@ -93,8 +93,9 @@ public record StandbyFile(Path directory) {
   }
 
   /**
- * Throws if the address belonged to the cluster from which this store was promoted. If members of that cluster came back, they would send their log and their member list to the address.
- */
+   * Throws if the address belonged to the cluster from which this store was promoted. If members of
+   * that cluster came back, they would send their log and their member list to the address.
+   */
   public void requireNotFormer(String member) {
     if (read().formerAddresses().contains(member)) {
       throw StorageException.refused(

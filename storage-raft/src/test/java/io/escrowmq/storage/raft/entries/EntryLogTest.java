@@ -41,9 +41,7 @@ final class EntryLogTest {
     }
   }
 
-  /**
- * A log under test, with its expected entries.
- */
+  /** A log under test, with its expected entries. */
   private static final class Life {
     private final Random random;
     private final Path directory;
@@ -119,9 +117,7 @@ final class EntryLogTest {
       }
     }
 
-    /**
- * Applies a change. If the change fails, reopens the log and returns false.
- */
+    /** Applies a change. If the change fails, reopens the log and returns false. */
     private boolean attempt(Change change) throws IOException {
       try {
         change.make();
@@ -156,9 +152,7 @@ final class EntryLogTest {
     }
   }
 
-  /**
- * A modification of the log.
- */
+  /** A modification of the log. */
   @FunctionalInterface
   private interface Change {
     void make() throws IOException;

@@ -1,6 +1,4 @@
-/**
- * Tests of the negotiation of the cluster's log format.
- */
+/** Tests of the negotiation of the cluster's log format. */
 @NullMarked
 package io.escrowmq.storage.raft.format;
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies JRaft's operations on its log: an election truncates the end, a checkpoint truncates the start, and a
- * snapshot from another member replaces it.
+ * Verifies JRaft's operations on its log: an election truncates the end, a checkpoint truncates the
+ * start, and a snapshot from another member replaces it.
  */
 final class EntryLogStorageTest {
 
@@ -122,8 +122,9 @@ final class EntryLogStorageTest {
   }
 
   /**
- * JRaft may append entries after a gap before another of its threads reports that a snapshot covers the gap.
- */
+   * JRaft may append entries after a gap before another of its threads reports that a snapshot
+   * covers the gap.
+   */
   @Test
   void entriesBehindASnapshotMayComeFirst() {
     append(1, 5, 1);

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * JRaft counts a snapshot as loaded only if sending each of its responses succeeds.
- */
+/** JRaft counts a snapshot as loaded only if sending each of its responses succeeds. */
 final class InstallSnapshotProcessorTest {
 
   private static final PeerId MEMBER = new PeerId("127.0.0.1", 2);
@@ -33,8 +31,9 @@ final class InstallSnapshotProcessorTest {
   private boolean loading;
 
   /**
- * Returns a node that fails as JRaft does when a request is repeated while its snapshot is being loaded.
- */
+   * Returns a node that fails as JRaft does when a request is repeated while its snapshot is being
+   * loaded.
+   */
   private final NodeImpl member =
       new NodeImpl("shard-0", MEMBER) {
         @Override
@@ -49,12 +48,10 @@ final class InstallSnapshotProcessorTest {
         }
       };
 
-  /**
- * Must run before JRaft creates its first node in this process.
- */
+  /** Must run before JRaft creates its first node in this process. */
   @BeforeAll
   static void keepSignal() {
-    boolean _ = JvmSignalGuard.keep();
+    boolean _ = JvmSignalGuard.preserveHandler();
   }
 
   @BeforeEach
@@ -107,9 +104,7 @@ final class InstallSnapshotProcessorTest {
         .buildPartial();
   }
 
-  /**
- * A leader's connection that rejects a second response, as the real transport does.
- */
+  /** A leader's connection that rejects a second response, as the real transport does. */
   private static final class Leader implements RpcContext {
 
     private final List<Object> heard = new ArrayList<>();

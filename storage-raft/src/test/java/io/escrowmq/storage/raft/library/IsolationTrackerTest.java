@@ -44,9 +44,7 @@ final class IsolationTrackerTest {
     assertThat(justBack()).isFalse();
   }
 
-  /**
- * A leader receives no requests, so its silence does not indicate a partition.
- */
+  /** A leader receives no requests, so its silence does not indicate a partition. */
   @Test
   void whoHasJustLedWasNotCutOff() {
     hearAfter(0);
@@ -57,8 +55,9 @@ final class IsolationTrackerTest {
   }
 
   /**
- * The two remaining members of three have slow disks, and exchange a request only every nine seconds.
- */
+   * The two remaining members of three have slow disks, and exchange a request only every nine
+   * seconds.
+   */
   @Test
   void membersWithoutALeaderElectOneHoweverRarelyTheyAsk() {
     hearAfter(0);
@@ -83,8 +82,9 @@ final class IsolationTrackerTest {
   }
 
   /**
- * The time without a leader widens the random election delay. It does not count while a member is isolated, because split votes cannot occur then.
- */
+   * The time without a leader widens the random election delay. It does not count while a member is
+   * isolated, because split votes cannot occur then.
+   */
   @Test
   void timeWithoutALeaderCountsFromWhenMembersHearEachOther() {
     assertThat(leaderlessAfter(60_000)).isZero();

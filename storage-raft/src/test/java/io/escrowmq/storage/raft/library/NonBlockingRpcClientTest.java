@@ -16,9 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that the client reconnects to a member that was restarted.
- */
+/** Verifies that the client reconnects to a member that was restarted. */
 final class NonBlockingRpcClientTest {
 
   private static final Endpoint MEMBER = new Endpoint("b.bank", 9870);

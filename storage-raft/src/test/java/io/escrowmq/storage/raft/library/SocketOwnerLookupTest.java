@@ -12,9 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies how the owner of a connection is read from the kernel's socket tables.
- */
+/** Verifies how the owner of a connection is read from the kernel's socket tables. */
 final class SocketOwnerLookupTest {
 
   private static final int MEMBER = 9870;

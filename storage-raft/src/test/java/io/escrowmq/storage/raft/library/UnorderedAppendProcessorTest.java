@@ -31,9 +31,7 @@ final class UnorderedAppendProcessorTest {
   private final List<RpcRequestClosure> underWay = new ArrayList<>();
   private final List<Object> heard = new ArrayList<>();
 
-  /**
- * Returns a node that responds only when the test tells it to.
- */
+  /** Returns a node that responds only when the test tells it to. */
   private final NodeImpl member =
       new NodeImpl("shard-0", new PeerId("127.0.0.1", 2)) {
         @Override

@@ -1,6 +1,4 @@
-/**
- * Tests of the components that replace JRaft's defaults.
- */
+/** Tests of the components that replace JRaft's defaults. */
 @NullMarked
 package io.escrowmq.storage.raft.library;
 

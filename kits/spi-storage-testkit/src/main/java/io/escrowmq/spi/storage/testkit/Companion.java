@@ -10,9 +10,7 @@ import java.util.Map;
  */
 public interface Companion {
 
-  /**
- * The companion of an engine that needs no external process. Its methods do nothing.
- */
+  /** The companion of an engine that needs no external process. Its methods do nothing. */
   Companion NONE =
       new Companion() {
         @Override

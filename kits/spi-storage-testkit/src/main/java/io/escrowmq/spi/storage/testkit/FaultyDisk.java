@@ -155,9 +155,7 @@ public final class FaultyDisk implements Disk {
     return new FaultyFile(this, real, sectors, generation);
   }
 
-  /**
- * Renames a file. For injected faults, a rename counts as a {@link Call#WRITE}.
- */
+  /** Renames a file. For injected faults, a rename counts as a {@link Call#WRITE}. */
   @Override
   public synchronized void rename(Path file, Path newName) throws IOException {
     count(Call.WRITE, generation);
@@ -232,9 +230,7 @@ public final class FaultyDisk implements Disk {
     }
   }
 
-  /**
- * The simulated free space, and the disk sizes that this disk reports to the engine.
- */
+  /** The simulated free space, and the disk sizes that this disk reports to the engine. */
   private static final class Space {
     private static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -11,7 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes the next files of a RocksDB directory run out of space, without special privileges. The file names that RocksDB will use next are created in advance, as symbolic links to {@code /dev/full} (Linux only).
+ * Makes the next files of a RocksDB directory run out of space, without special privileges. The
+ * file names that RocksDB will use next are created in advance, as symbolic links to {@code
+ * /dev/full} (Linux only).
  */
 public record FullFiles(Path database) {
 

@@ -33,9 +33,7 @@ final class MemoryContents {
 
   final NavigableMap<HoldId, HeldMessage> held = new TreeMap<>();
 
-  /**
- * The decisions of holds that were released or discarded, by hold id.
- */
+  /** The decisions of holds that were released or discarded, by hold id. */
   final Map<HoldId, HoldStatus> decided = new HashMap<>();
 
   /** Rows by table and key. */

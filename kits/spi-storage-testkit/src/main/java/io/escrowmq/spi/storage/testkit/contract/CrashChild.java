@@ -112,9 +112,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     return values;
   }
 
-  /**
- * Returns the given thread's subset of the hold ids that earlier rounds left undecided.
- */
+  /** Returns the given thread's subset of the hold ids that earlier rounds left undecided. */
   static List<HoldId> share(List<HoldId> inherited, int thread, int threads) {
     return inherited.stream().filter(id -> Math.floorMod(id.low(), threads) == thread).toList();
   }

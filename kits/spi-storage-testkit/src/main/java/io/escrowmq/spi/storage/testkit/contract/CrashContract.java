@@ -46,8 +46,9 @@ public abstract class CrashContract extends StorageContract {
   }
 
   /**
- * Writes that were acknowledged without a sync must survive a kill of the process, because the operating system keeps them in its page cache.
- */
+   * Writes that were acknowledged without a sync must survive a kill of the process, because the
+   * operating system keeps them in its page cache.
+   */
   @Test
   void whatWasOnlyWrittenSurvivesKills() throws IOException {
     kill(Durability.WRITTEN, (ROUNDS + 4) / 5);

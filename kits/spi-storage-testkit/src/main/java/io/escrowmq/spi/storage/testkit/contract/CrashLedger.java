@@ -134,13 +134,9 @@ final class CrashLedger {
   /** The state of a batch after recovery. */
   private enum BatchResult {
     KEPT,
-    /**
- * The batch is missing, and was never acknowledged.
- */
+    /** The batch is missing, and was never acknowledged. */
     ABSENT,
-    /**
- * The batch is missing although it was acknowledged.
- */
+    /** The batch is missing although it was acknowledged. */
     LOST,
     /** The batch has no effect that shows whether it was applied. */
     UNKNOWN

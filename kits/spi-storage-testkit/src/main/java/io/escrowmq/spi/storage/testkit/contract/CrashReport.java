@@ -44,8 +44,9 @@ final class CrashReport {
   record ObservedMessage(QueueId queue, long offset, String marker) {}
 
   /**
- * Reads the output of a child. The first {@code bytesBeforeCrash} bytes were written before the crash. From the later lines, only write attempts count, and acknowledgements are ignored.
- */
+   * Reads the output of a child. The first {@code bytesBeforeCrash} bytes were written before the
+   * crash. From the later lines, only write attempts count, and acknowledgements are ignored.
+   */
   static CrashReport read(Path output, long bytesBeforeCrash) throws IOException {
     byte[] all = Files.readAllBytes(output);
     int end = (int) bytesBeforeCrash;

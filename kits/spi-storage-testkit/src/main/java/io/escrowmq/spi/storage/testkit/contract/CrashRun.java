@@ -226,8 +226,9 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
- * Returns this JVM's flags for module and native access, which the child's engine needs too. Agents and heap sizes are left out.
- */
+   * Returns this JVM's flags for module and native access, which the child's engine needs too.
+   * Agents and heap sizes are left out.
+   */
   private static List<String> flagsOfThisJvm() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))

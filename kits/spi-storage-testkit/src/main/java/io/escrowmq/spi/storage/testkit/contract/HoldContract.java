@@ -69,8 +69,9 @@ public abstract class HoldContract extends StorageContract {
   }
 
   /**
- * Hundreds of holds in one batch must behave like single holds, although an engine may write large batches in a different way.
- */
+   * Hundreds of holds in one batch must behave like single holds, although an engine may write
+   * large batches in a different way.
+   */
   @Test
   void hundredsInABatchAreAsOne() {
     int many = 300;

@@ -57,8 +57,9 @@ public abstract class IndexContract extends StorageContract {
   }
 
   /**
- * A batch that changes nothing must complete only when all earlier writes are searchable. The broker relies on that order to determine whether a resent message was already stored.
- */
+   * A batch that changes nothing must complete only when all earlier writes are searchable. The
+   * broker relies on that order to determine whether a resent message was already stored.
+   */
   @Test
   void aWriteThatChangesNothingIsAnsweredWhenEarlierOnesCanBeFound() {
     for (int i = 0; i < 20; i++) {

@@ -148,8 +148,9 @@ public abstract class LimitsContract extends StorageContract {
   }
 
   /**
- * Expects an {@link IllegalArgumentException}, which the engine may throw directly or report through the returned stage.
- */
+   * Expects an {@link IllegalArgumentException}, which the engine may throw directly or report
+   * through the returned stage.
+   */
   private void assertIllegal(Mutation mutation) {
     assertThatThrownBy(() -> write(mutation))
         .as("%s", mutation)

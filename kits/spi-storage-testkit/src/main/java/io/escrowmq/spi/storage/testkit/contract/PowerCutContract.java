@@ -22,9 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Verifies an engine against power loss. A child JVM writes to a store on a {@link PoweredDisk},
  * and the power is cut at a random moment, sometimes while the store is opening. The disk is then
  * mounted again, and the store is compared with the child's output before the cut. At a durability
- * that the engine declares to survive power cuts, no acknowledged batch may be lost. At any other durability, the suite expects some loss; without loss, either the engine declares less than it provides, or the suite cannot detect loss. With all syncs disabled (libeatmydata), data must be lost; otherwise the suite proves
- * nothing.
- * 
+ * that the engine declares to survive power cuts, no acknowledged batch may be lost. At any other
+ * durability, the suite expects some loss; without loss, either the engine declares less than it
+ * provides, or the suite cannot detect loss. With all syncs disabled (libeatmydata), data must be
+ * lost; otherwise the suite proves nothing.
+ *
  * <p>The suite needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them.
  * It is not part of {@link WholeContract} and runs on request ({@code ./mq test --power-cuts}).
  * {@code escrowmq.power.cuts} sets the number of cuts (30 by default). {@code escrowmq.seed}

@@ -440,8 +440,9 @@ public abstract class RetentionContract extends StorageContract {
   }
 
   /**
- * Returns a number of messages whose total size exceeds {@code retentionSlackBytes}, the amount of expired data that the engine may keep.
- */
+   * Returns a number of messages whose total size exceeds {@code retentionSlackBytes}, the amount
+   * of expired data that the engine may keep.
+   */
   private int countBeyondSlack() {
     return (int) (3 * engine().retentionSlackBytes() / BODY_BYTES) + 10;
   }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A disk that a test can fill up while a store uses it. If this process may mount (as root, on Linux),
- * the disk is a separate in-memory file system. Otherwise, only the next files of embedded
+ * A disk that a test can fill up while a store uses it. If this process may mount (as root, on
+ * Linux), the disk is a separate in-memory file system. Otherwise, only the next files of embedded
  * databases run out of space; see {@link FullFiles}. Not thread-safe.
- * 
+ *
  * @param root the directory in which a store can be placed
  * @param isSeparateFileSystem whether the disk is a separate file system
  */

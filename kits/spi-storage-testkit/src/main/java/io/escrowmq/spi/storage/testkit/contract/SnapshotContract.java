@@ -45,9 +45,7 @@ public abstract class SnapshotContract extends StorageContract {
   private static final int BATCHES_BEFORE = 20;
   private static final int MAX_BATCHES = 5_000;
 
-  /**
- * A writer releases or discards each hold this many batches after it created the hold.
- */
+  /** A writer releases or discards each hold this many batches after it created the hold. */
   private static final int HELD_BATCHES = 2;
 
   private final List<AutoCloseable> opened = new ArrayList<>();

@@ -37,8 +37,9 @@ public abstract class TornWriteContract extends StorageContract {
   private int images;
 
   /**
- * The expected contents of a damaged store: the number of acknowledged batches, and the batches that may be missing, because their damage cannot be told apart from an interrupted write.
- */
+   * The expected contents of a damaged store: the number of acknowledged batches, and the batches
+   * that may be missing, because their damage cannot be told apart from an interrupted write.
+   */
   private record Expectation(int count, List<Integer> mayBeLost) {}
 
   @Test

@@ -12,7 +12,7 @@ import io.escrowmq.spi.storage.StoreReads;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.commitlog.replica.Member.Fault;
+import io.escrowmq.storage.commitlog.replica.ReplicaFixture.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,35 +25,31 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
-/**
- * One random simulation of three members, with the reported outcome of each write.
- */
-final class ReplicaLife implements AutoCloseable {
+/** One random simulation of three members, with the reported outcome of each write. */
+final class ReplicaSimulation implements AutoCloseable {
 
   private static final int MEMBERS = 3;
   private static final int STEPS = 30;
 
   private final Random random;
   private final List<FaultyDisk> disks = new ArrayList<>();
-  private final Group group;
-  private final Work work;
+  private final ReplicaGroupFixture group;
+  private final RandomWorkload work;
   private final ConcurrentLinkedQueue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Integer> refused = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unanswered = new AtomicInteger();
   private int written;
 
-  ReplicaLife(Path directory, long seed) {
+  ReplicaSimulation(Path directory, long seed) {
     random = new Random(seed);
-    work = new Work(seed);
+    work = new RandomWorkload(seed);
     for (int i = 0; i < MEMBERS; i++) {
       disks.add(new FaultyDisk(seed + i));
     }
-    group = new Group(directory, List.<Disk>copyOf(disks));
+    group = new ReplicaGroupFixture(directory, List.<Disk>copyOf(disks));
   }
 
-  /**
- * Runs the simulation, and compares the reported outcomes with the stored data.
- */
+  /** Runs the simulation, and compares the reported outcomes with the stored data. */
   void run() throws IOException {
     for (int step = 0; step < STEPS; step++) {
       write(1 + random.nextInt(30));
@@ -110,8 +106,8 @@ final class ReplicaLife implements AutoCloseable {
       unanswered.incrementAndGet();
       WriteBatch batch =
           WriteBatch.builder()
-              .add(new Mutation.Append(Work.NUMBERED, message(number)))
-              .add(Work.put("last", "" + number))
+              .add(new Mutation.Append(RandomWorkload.NUMBERED, message(number)))
+              .add(RandomWorkload.put("last", "" + number))
               .build();
       var _ =
           storage
@@ -129,18 +125,19 @@ final class ReplicaLife implements AutoCloseable {
   }
 
   private static Message message(int number) {
-    return SampleMessages.message(Work.NUMBERED, "" + number);
+    return SampleMessages.message(RandomWorkload.NUMBERED, "" + number);
   }
 
-  /**
- * Returns how often each message is stored.
- */
+  /** Returns how often each message is stored. */
   private static Map<Integer, Integer> found(StoreReads store) {
     Map<Integer, Integer> found = new HashMap<>();
-    long max = store.log().bounds(Work.NUMBERED).max();
+    long max = store.log().bounds(RandomWorkload.NUMBERED).max();
     for (long offset = 0; offset < max; ) {
       List<Message> messages =
-          store.log().read(Work.NUMBERED, offset, new ReadLimits(256, 1 << 20)).messages();
+          store
+              .log()
+              .read(RandomWorkload.NUMBERED, offset, new ReadLimits(256, 1 << 20))
+              .messages();
       for (Message message : messages) {
         found.merge(Integer.parseInt(SampleMessages.textOf(message)), 1, Integer::sum);
       }

@@ -13,9 +13,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * The RocksDB engine with a gate between its committer and the database, which can pause or fail writes.
+ * The RocksDB engine with a gate between its committer and the database, which can pause or fail
+ * writes.
  */
-final class Detour implements EngineUnderTest {
+final class GatedEngine implements EngineUnderTest {
 
   private static final int NEVER = Integer.MAX_VALUE;
 
@@ -25,25 +26,19 @@ final class Detour implements EngineUnderTest {
   private volatile int failsFrom = NEVER;
   private volatile Status.SubCode reason = Status.SubCode.None;
 
-  /**
- * Makes group commits wait until {@link #open()}.
- */
+  /** Makes group commits wait until {@link #open()}. */
   void close() {
     permits.drainPermits();
     isClosed = true;
   }
 
-  /**
- * Lets all group commits pass.
- */
+  /** Lets all group commits pass. */
   void open() {
     isClosed = false;
     permits.release(Integer.MAX_VALUE / 2);
   }
 
-  /**
- * Whether a group commit is waiting at the closed gate.
- */
+  /** Whether a group commit is waiting at the closed gate. */
   boolean isSomebodyWaiting() {
     return permits.hasQueuedThreads();
   }
@@ -59,9 +54,7 @@ final class Detour implements EngineUnderTest {
     failsFrom = groups.get() + more;
   }
 
-  /**
- * Lets writes succeed again. An engine that has failed must nevertheless stay read-only.
- */
+  /** Lets writes succeed again. An engine that has failed must nevertheless stay read-only. */
   void heal() {
     failsFrom = NEVER;
   }

@@ -20,23 +20,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A group of replicas in one process. The first member is the initial leader.
- */
-final class Group implements AutoCloseable {
+/** A group of replicas in one process. The first member is the initial leader. */
+final class ReplicaGroupFixture implements AutoCloseable {
 
   private final Path directory;
   private final ManualTimeSource time = new ManualTimeSource();
-  private final AgreedEntries entries = new AgreedEntries();
-  private final List<Member> members = new ArrayList<>();
+  private final InMemoryRaftLog entries = new InMemoryRaftLog();
+  private final List<ReplicaFixture> members = new ArrayList<>();
   private final List<Disk> disks;
   private int leader;
 
-  Group(Path directory, int size) {
+  ReplicaGroupFixture(Path directory, int size) {
     this(directory, new ArrayList<>(Collections.nCopies(size, Disk.real())));
   }
 
-  Group(Path directory, List<Disk> disks) {
+  ReplicaGroupFixture(Path directory, List<Disk> disks) {
     this.directory = directory;
     this.disks = disks;
     for (int i = 0; i < disks.size(); i++) {
@@ -49,35 +47,29 @@ final class Group implements AutoCloseable {
     return time;
   }
 
-  /**
- * Returns a context with the members' shared clock and the given disk.
- */
+  /** Returns a context with the members' shared clock and the given disk. */
   StorageContext context() {
     return new StorageContext(time, Disk.real());
   }
 
-  AgreedEntries entries() {
+  InMemoryRaftLog entries() {
     return entries;
   }
 
-  Member member(int number) {
+  ReplicaFixture member(int number) {
     return members.get(number);
   }
 
-  Member leader() {
+  ReplicaFixture leader() {
     return member(leader);
   }
 
-  /**
- * Returns the leader's store, as a broker uses it.
- */
+  /** Returns the leader's store, as a broker uses it. */
   Storage storage() {
     return leader().store().storage();
   }
 
-  /**
- * Makes another member the leader. The previous leader learns of the change only afterwards.
- */
+  /** Makes another member the leader. The previous leader learns of the change only afterwards. */
   void elect(int number) {
     int before = leader;
     leader = number;
@@ -103,13 +95,11 @@ final class Group implements AutoCloseable {
     return directory.resolve("member-" + number);
   }
 
-  /**
- * Waits until all members have caught up, and asserts that their stores are equal.
- */
+  /** Waits until all members have caught up, and asserts that their stores are equal. */
   CopyFigures compare() {
-    members.forEach(Member::catchUp);
+    members.forEach(ReplicaFixture::catchUp);
     CopyFigures figures = new CopyFigures(0, 0, 0, 0, 0, 0);
-    for (Member member : members) {
+    for (ReplicaFixture member : members) {
       figures = compare(member(0).store(), member.store());
     }
     for (int i = 1; i < members.size(); i++) {
@@ -118,9 +108,7 @@ final class Group implements AutoCloseable {
     return figures;
   }
 
-  /**
- * Asserts that the stores of two members are equal.
- */
+  /** Asserts that the stores of two members are equal. */
   static CopyFigures compare(ReplicaStore one, ReplicaStore other) {
     assertThat(other.end()).isEqualTo(one.end());
     return new StoreComparison(one.reads(), other.reads(), CopyListener.NONE).run();
@@ -128,10 +116,10 @@ final class Group implements AutoCloseable {
 
   @Override
   public void close() {
-    members.forEach(Member::close);
+    members.forEach(ReplicaFixture::close);
   }
 
-  private Member open(int number) {
+  private ReplicaFixture open(int number) {
     Map<String, String> options = new HashMap<>(new CommitLogEngine().options(directory));
     // Give each member different segment sizes.
     options.put("segment-bytes", Long.toString((number + 1) * CommitLogEngine.SEGMENT_BYTES));
@@ -140,10 +128,11 @@ final class Group implements AutoCloseable {
         StorageSettings.defaults(directory(number))
             .withOptions(options)
             .withRetention(new RetentionPolicy(Duration.ofHours(1), Long.MAX_VALUE));
-    return new Member(
+    return new ReplicaFixture(
         settings,
         new StorageContext(time, disks.get(number)),
         entries,
-        proposer -> members.stream().filter(member -> member != proposer).forEach(Member::hear));
+        proposer ->
+            members.stream().filter(member -> member != proposer).forEach(ReplicaFixture::hear));
   }
 }

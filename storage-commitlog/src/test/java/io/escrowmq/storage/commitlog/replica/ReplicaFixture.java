@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A member and its state machine: one thread that applies entries in their order. */
-final class Member implements AutoCloseable {
+final class ReplicaFixture implements AutoCloseable {
 
   private static final long AWAIT_TIMEOUT_SECONDS = 60;
 
-  private final AgreedEntries entries;
-  private final Consumer<Member> onEntry;
+  private final InMemoryRaftLog entries;
+  private final Consumer<ReplicaFixture> onEntry;
   private final ReplicaStore store;
   private final ExecutorService machine =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("state-machine").factory());
@@ -35,35 +35,27 @@ final class Member implements AutoCloseable {
   private volatile boolean recordBatches = true;
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
-  /**
- * An injected failure of a proposal.
- */
+  /** An injected failure of a proposal. */
   enum Fault {
     NONE,
-    /**
- * The proposal is never queued.
- */
+    /** The proposal is never queued. */
     REFUSED,
-    /**
- * The proposal is committed, but the leader is not notified.
- */
+    /** The proposal is committed, but the leader is not notified. */
     AGREED_SILENTLY,
-    /**
- * The proposal is lost, and the leader is not notified.
- */
+    /** The proposal is lost, and the leader is not notified. */
     LOST_SILENTLY
   }
 
   /**
- * Opens a member.
- * 
- * @param onEntry is called on the proposer's thread after an entry is committed
- */
-  Member(
+   * Opens a member.
+   *
+   * @param onEntry is called on the proposer's thread after an entry is committed
+   */
+  ReplicaFixture(
       StorageSettings settings,
       StorageContext context,
-      AgreedEntries entries,
-      Consumer<Member> onEntry) {
+      InMemoryRaftLog entries,
+      Consumer<ReplicaFixture> onEntry) {
     this.entries = entries;
     this.onEntry = onEntry;
     this.store = ReplicaStore.open(settings, context);
@@ -84,9 +76,7 @@ final class Member implements AutoCloseable {
     recordBatches = allowed;
   }
 
-  /**
- * Injects faults into the next proposals.
- */
+  /** Injects faults into the next proposals. */
   void expect(Fault... next) {
     faults.addAll(List.of(next));
   }
@@ -99,32 +89,24 @@ final class Member implements AutoCloseable {
     }
   }
 
-  /**
- * Removes all injected faults.
- */
+  /** Removes all injected faults. */
   void expectNothing() {
     faults.clear();
   }
 
-  /**
- * Applies the new entries asynchronously. The future completes when they are applied.
- */
+  /** Applies the new entries asynchronously. The future completes when they are applied. */
   synchronized CompletableFuture<Void> wake() {
     return machine.isShutdown()
         ? CompletableFuture.failedFuture(new IllegalStateException("the member is closed"))
         : CompletableFuture.runAsync(this::applyNew, machine);
   }
 
-  /**
- * Notifies this member of a new entry.
- */
+  /** Notifies this member of a new entry. */
   void hear() {
     var _ = wake();
   }
 
-  /**
- * Makes this member the leader, after it has applied all committed entries.
- */
+  /** Makes this member the leader, after it has applied all committed entries. */
   void lead() {
     run(() -> {
       applyNew();
@@ -135,23 +117,17 @@ final class Member implements AutoCloseable {
     });
   }
 
-  /**
- * Makes this member a follower.
- */
+  /** Makes this member a follower. */
   void follow() {
     run(store::follow);
   }
 
-  /**
- * Waits until all committed entries are applied.
- */
+  /** Waits until all committed entries are applied. */
   void catchUp() {
     run(this::applyNew);
   }
 
-  /**
- * Runs an action on the state machine's thread.
- */
+  /** Runs an action on the state machine's thread. */
   void run(Runnable action) {
     CompletableFuture.runAsync(action, machine)
         .orTimeout(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -179,7 +155,7 @@ final class Member implements AutoCloseable {
     if (!connected) {
       return;
     }
-    for (AgreedEntries.Entry entry : entries.after(appliedIndex)) {
+    for (InMemoryRaftLog.Entry entry : entries.after(appliedIndex)) {
       var _ = store.apply(entry.id(), entry.piece());
       appliedIndex = entry.id().index();
     }
@@ -200,7 +176,7 @@ final class Member implements AutoCloseable {
       }
       if (fault != Fault.LOST_SILENTLY) {
         EntryId _ = entries.add(copyOf(piece));
-        onEntry.accept(Member.this);
+        onEntry.accept(ReplicaFixture.this);
       }
       return fault == Fault.NONE
           ? wake()

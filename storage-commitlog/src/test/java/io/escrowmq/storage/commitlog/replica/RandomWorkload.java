@@ -17,10 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Generates random writes of all kinds from a seed.
- */
-final class Work {
+/** Generates random writes of all kinds from a seed. */
+final class RandomWorkload {
 
   static final QueueId ORDERS = new QueueId("orders", 0);
   static final QueueId NUMBERED = new QueueId("numbered", 0);
@@ -32,7 +30,7 @@ final class Work {
 
   private final Random random;
 
-  Work(long seed) {
+  RandomWorkload(long seed) {
     random = new Random(seed);
   }
 
@@ -42,12 +40,10 @@ final class Work {
     for (int i = 0; i < batches; i++) {
       receipts.add(RecordBatchPacker.write(storage, next()).toCompletableFuture());
     }
-    receipts.forEach(Work::await);
+    receipts.forEach(RandomWorkload::await);
   }
 
-  /**
- * Writes batches. The future completes when each batch has succeeded or failed.
- */
+  /** Writes batches. The future completes when each batch has succeeded or failed. */
   CompletableFuture<Void> attempt(Storage storage, int batches) {
     CompletableFuture<?>[] answers = new CompletableFuture<?>[batches];
     for (int i = 0; i < batches; i++) {
