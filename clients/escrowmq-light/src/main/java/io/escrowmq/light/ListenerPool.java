@@ -429,7 +429,7 @@ final class ListenerPool {
   /** Waits until all messages are settled. Returns false if the deadline passes first. */
   boolean awaitSettled(long deadlineNanos) throws InterruptedException {
     while (unsettled.get() > 0 && deadlineNanos - clientContext.clock().nanos() > 0) {
-      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+      clock().sleep(POLL_INTERVAL_MS);
     }
     return unsettled.get() == 0;
   }

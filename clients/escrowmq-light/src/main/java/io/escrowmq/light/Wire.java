@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
@@ -243,6 +244,24 @@ public final class Wire {
         return;
       }
     }
+  }
+
+  /** Returns the clock by which the client's timeouts expire. */
+  public ClientClock clock() {
+    return clientContext.clock();
+  }
+
+  /** Refreshes the cached route of a topic in the background. */
+  public void refreshRoute(String topic) {
+    clientContext.topicRouteCache().refresh(topic);
+  }
+
+  /**
+   * Returns the index of the queue for an ordering key, given the number of writable queues on all
+   * brokers.
+   */
+  public static int queueIndexOf(String orderingKey, int queues) {
+    return PublishedRoute.queueIndexOf(orderingKey, queues);
   }
 
   /** Returns a new unique message id. */

@@ -106,7 +106,7 @@ final class SagaResultClient {
     boolean again = true;
     while (again) {
       long waitMs = Math.min(MAX_POLL_MS, remainingMs(deadlineNanos));
-      long beginNanos = System.nanoTime();
+      long beginNanos = wire.clock().nanos();
       Optional<Report> next =
           responseBefore(
               last.isPresent() ? view(last.get().broker(), waitMs) : find(waitMs), deadlineNanos);
@@ -115,7 +115,7 @@ final class SagaResultClient {
         return last;
       }
       boolean waited =
-          System.nanoTime() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MS);
+          wire.clock().nanos() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MS);
       again = waited ? mayContinue(deadlineNanos) : pause(deadlineNanos);
     }
     return last;
@@ -187,7 +187,7 @@ final class SagaResultClient {
    * Waits for a response until the deadline. Returns empty instead of throwing if the response is
    * late or the server is unavailable, so that the caller can poll again.
    */
-  private static Optional<Report> responseBefore(
+  private Optional<Report> responseBefore(
       CompletableFuture<Optional<Report>> request, long deadlineNanos) {
     try {
       return request.get(remainingMs(deadlineNanos) + RESPONSE_GRACE_MS, TimeUnit.MILLISECONDS);
@@ -224,7 +224,7 @@ final class SagaResultClient {
       return false;
     }
     try {
-      Thread.sleep(Math.min(pauseMs, remainingMs(deadlineNanos)));
+      wire.clock().sleep(Math.min(pauseMs, remainingMs(deadlineNanos)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -233,19 +233,19 @@ final class SagaResultClient {
     return true;
   }
 
-  private static boolean mayContinue(long deadlineNanos) {
+  private boolean mayContinue(long deadlineNanos) {
     return remainingMs(deadlineNanos) > 0 && !Thread.currentThread().isInterrupted();
   }
 
-  private static long remainingMs(long deadlineNanos) {
-    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+  private long remainingMs(long deadlineNanos) {
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - wire.clock().nanos()));
   }
 
-  private static long deadlineNanos(Duration timeout) {
+  private long deadlineNanos(Duration timeout) {
     if (timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException("the timeout must be 0 to 365 days, not " + timeout);
     }
-    return System.nanoTime() + timeout.toNanos();
+    return wire.clock().nanos() + timeout.toNanos();
   }
 
   private static void requireSameStart(Report report, String message) {

@@ -18,7 +18,12 @@ public interface ClientClock {
   /** Milliseconds since the epoch. */
   long nowMs();
 
-  /** A generator for load balancing, to be used at once by the calling thread. */
+  /** Blocks the calling thread between two polls. */
+  default void sleep(long ms) throws InterruptedException {
+    Thread.sleep(ms);
+  }
+
+  /** Returns a generator for load balancing. Use it on the calling thread, and do not keep it. */
   RandomGenerator random();
 
   /** The implementation behind {@link #SYSTEM}. */
