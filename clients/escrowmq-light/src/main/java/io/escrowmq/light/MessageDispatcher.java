@@ -410,13 +410,34 @@ final class MessageDispatcher {
           response.thenAccept(frame -> onResponse(sends, operation, frame)),
           (none, failure) -> {
             if (failure != null) {
-              if (failure.kind() == ClientException.Kind.REFUSED) {
-                // The topic may have fewer queues than the cached route.
-                clientContext.topicRouteCache().refresh(first.topic());
-              }
-              onFailed(sends, failure);
+              onRequestFailed(sends, route, failure);
             }
           });
+    }
+
+    /**
+     * Fails the sends, unless a broker has refused a message because the cached route lists a queue
+     * that the topic no longer has. That message is not stored, and is sent again with the current
+     * route. A refused record batch gets here as single messages.
+     */
+    private void onRequestFailed(
+        List<PendingSend> sends, PublishedRoute route, ClientException failure) {
+      if (failure.kind() != ClientException.Kind.REFUSED) {
+        onFailed(sends, failure);
+      } else if (failure.code() != ProtocolCodes.INVALID_PARAMETER || sends.size() > 1) {
+        clientContext.topicRouteCache().refresh(first.topic()); // the topic may have been deleted
+        onFailed(sends, failure);
+      } else {
+        ClientFutures.whenComplete(
+            clientContext.topicRouteCache().queryForSending(first.topic(), group.deadlineNanos()),
+            (current, lookupFailure) -> {
+              if (current != null && current.writeQueueCount() < route.writeQueueCount()) {
+                request(sends, current);
+              } else {
+                onFailed(sends, failure);
+              }
+            });
+      }
     }
 
     private SendOperation.Destination destinationOf(Outgoing message, PublishedRoute route) {

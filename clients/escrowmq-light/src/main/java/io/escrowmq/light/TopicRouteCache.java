@@ -100,9 +100,13 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    */
   CompletableFuture<PublishedRoute> forSending(String topic, long deadlineNanos) {
     CachedRoute found = cache.get(topic);
-    if (found != null && !found.route().writableBrokers().isEmpty()) {
-      return of(topic);
-    }
+    return found != null && !found.route().writableBrokers().isEmpty()
+        ? of(topic)
+        : queryForSending(topic, deadlineNanos);
+  }
+
+  /** Like {@link #forSending}, but always fetches the route from a name server. */
+  CompletableFuture<PublishedRoute> queryForSending(String topic, long deadlineNanos) {
     // Apply the deadline to a separate future, because the lookup is shared with callers that have
     // other deadlines.
     CompletableFuture<PublishedRoute> own = new CompletableFuture<>();
@@ -174,10 +178,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       return other;
     }
     ClientFutures.whenComplete(
-        query(
-                routeRequest(topic),
-                "looking up the route of topic " + topic + " is",
-                ProtocolCodes.NO_TOPIC)
+        query(routeRequest(topic), "looking up the route of topic " + topic, ProtocolCodes.NO_TOPIC)
             .thenApply(response -> updateCache(topic, response)),
         (route, failure) -> {
           pendingLookups.remove(topic);

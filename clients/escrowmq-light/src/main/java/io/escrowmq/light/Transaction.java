@@ -72,6 +72,14 @@ public final class Transaction {
       add(messages);
     } catch (ClientException e) {
       failure = e;
+      if (e.kind() == ClientException.Kind.REFUSED) {
+        // A cached route may list a queue that its topic no longer has. Without a refresh, the next
+        // transactions would be refused too.
+        messages.stream()
+            .map(Outgoing::topic)
+            .distinct()
+            .forEach(transactions.clientContext().topicRouteCache()::refresh);
+      }
       throw e;
     }
   }

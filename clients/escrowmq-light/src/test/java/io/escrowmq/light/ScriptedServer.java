@@ -38,6 +38,7 @@ final class ScriptedServer implements AutoCloseable {
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private volatile Map<String, ScriptedServer> route = Map.of("a", this);
   private final Semaphore ignored = new Semaphore(0);
+  private volatile int queueCount = 2;
   private volatile boolean silent;
   private volatile String mixedModeTopics = "";
   private volatile boolean recordBatches;
@@ -91,7 +92,12 @@ final class ScriptedServer implements AutoCloseable {
     return "127.0.0.1:" + port.getLocalPort();
   }
 
-  /** Every topic has two queues on each of these, by their names. */
+  /** Sets the number of queues that every topic has on each broker. The default is 2. */
+  void hasQueues(int count) {
+    queueCount = count;
+  }
+
+  /** Sets the brokers, by name, that the route of every topic lists. */
   void routesTo(Map<String, ScriptedServer> brokers) {
     route = brokers;
   }
@@ -199,7 +205,8 @@ final class ScriptedServer implements AutoCloseable {
           "{'brokerName':'%s','cluster':'c','brokerAddrs':{0:'%s'}}"
               .formatted(name, server.address()));
       queues.add(
-          "{'brokerName':'%s','perm':6,'readQueueNums':2,'writeQueueNums':2}".formatted(name));
+          "{'brokerName':'%s','perm':6,'readQueueNums':%s,'writeQueueNums':%<s}"
+              .formatted(name, queueCount));
     });
     return "{'brokerDatas':%s,'queueDatas':%s}".formatted(brokers, queues).replace('\'', '"');
   }

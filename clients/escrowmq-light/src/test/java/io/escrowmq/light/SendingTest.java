@@ -174,6 +174,60 @@ final class SendingTest {
   }
 
   @Test
+  void orderedSendsFollowATopicThatWasRecreatedWithFewerQueues() throws Exception {
+    CompletableFuture<Sent> first = client.sendAsync(ORDER.orderedBy("a"));
+    CompletableFuture<Sent> second = client.sendAsync(ORDER.orderedBy("a"));
+    ScriptedServer.Asked stale = server.next();
+    server.hasQueues(1);
+    stale.answer(ProtocolCodes.INVALID_PARAMETER);
+    ScriptedServer.Asked resent = server.next();
+    resent.stored(0);
+    ScriptedServer.Asked following = server.next();
+    following.stored(1);
+
+    assertThat(List.of(stale, resent, following))
+        .extracting(it -> it.field("queueId"))
+        .containsExactly("1", "0", "0");
+    assertThat(resent.field("properties")).isEqualTo(stale.field("properties"));
+    assertThat(first.join().offset()).isZero();
+    assertThat(second.join().offset()).isEqualTo(1);
+  }
+
+  @Test
+  void anInvalidSendIsNotRepeatedIfTheRouteIsCurrent() throws Exception {
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER.orderedBy("a"));
+    server.next().answer(ProtocolCodes.INVALID_PARAMETER);
+
+    assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.REFUSED);
+    assertThat(server.waiting()).isZero();
+  }
+
+  @Test
+  void aSendThatMayBeStoredIsNotMovedToAnotherQueue() throws Exception {
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER.orderedBy("a"));
+    hangUp(server.next());
+    ScriptedServer.Asked repeated = server.next();
+    server.hasQueues(1);
+    repeated.answer(ProtocolCodes.INVALID_PARAMETER);
+
+    assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+    assertThat(server.waiting()).isZero();
+  }
+
+  @Test
+  void aRefusedTransactionRefreshesTheRoute() throws Exception {
+    Transaction transaction = client.transactions("shop", key -> Outcome.UNKNOWN).begin("t-1");
+    CompletableFuture<Void> added =
+        CompletableFuture.runAsync(() -> transaction.send(ORDER.orderedBy("a")));
+    ScriptedServer.Asked stale = server.next();
+    server.hasQueues(1);
+    stale.answer(ProtocolCodes.INVALID_PARAMETER);
+
+    assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.REFUSED);
+    Awaitility.await().until(() -> new Wire(client).writeQueues(ORDER.topic()).join().size() == 1);
+  }
+
+  @Test
   void aPausedBrokerGetsNothingSoNothingIsInDoubt() throws Exception {
     other.silent(true);
     server.routesTo(Map.of("a", other));
