@@ -113,16 +113,16 @@ public final class DriverConnection implements AutoCloseable {
     return wire.address(broker).toString();
   }
 
-  /** Returns the request timeout in milliseconds. */
-  public int timeoutMs() {
-    return settings.timeoutMs();
+  DriverSettings settings() {
+    return settings;
   }
 
   /**
    * Creates the consumer group on each broker of the topic that does not create groups
    * automatically. A topic without a route is not an error, because the topic may be created later.
    */
-  public void ensureConsumerGroup(String topic, String group) {
+  public void ensureConsumerGroup(String topic) {
+    String group = settings.consumerGroup();
     for (String broker : brokers(topic)) {
       OutboundRequest groupQuery = new OutboundRequest(GROUP_SETTINGS).with("group", group);
       if (await(

@@ -8,6 +8,7 @@ import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A message to be sent, in the server's model of topic, body and properties. Not thread-safe. */
@@ -19,6 +20,7 @@ public final class DriverMessageDraft {
   private final String topic;
   private final byte[] body;
   private final Map<String, String> properties = new LinkedHashMap<>();
+  private int partition = -1;
 
   /**
    * Creates a message without properties.
@@ -71,19 +73,56 @@ public final class DriverMessageDraft {
     return properties.get(name);
   }
 
+  /**
+   * Addresses the message to a partition, numbered from 0. The default, a negative number, selects
+   * the partition by the ordering key, or any partition if there is no such key.
+   */
+  public void setPartition(int number) {
+    partition = number;
+  }
+
+  /** Whether the message may go to any partition. */
+  boolean isForAnyPartition() {
+    return partition < 0 && property(PropertyCodec.ORDERING_KEY) == null;
+  }
+
+  /**
+   * Whether the message can be sent in an atomic batch, which goes to any one partition and has no
+   * delay.
+   */
+  public boolean fitsInBatch() {
+    return isForAnyPartition() && property(DELAY) == null;
+  }
+
+  /**
+   * Returns the message's partition, given the partition count. An ordering key selects the same
+   * partition as in the light client and the broker. Must not be called if {@link
+   * #isForAnyPartition}.
+   */
+  int selectPartition(int partitions) {
+    if (partition >= partitions) {
+      throw new DriverException(
+          DriverErrorCode.BAD_MESSAGE,
+          "the message is addressed to partition %s, but the queue has only %s, numbered from 0"
+              .formatted(partition, partitions));
+    }
+    return partition >= 0
+        ? partition
+        : Wire.queueIndexOf(
+            Objects.requireNonNull(property(PropertyCodec.ORDERING_KEY)), partitions);
+  }
+
   /** Returns the message id, generating one if it is not set. */
   String id(Wire wire) {
     return properties.computeIfAbsent(PropertyCodec.ID, name -> wire.newId());
   }
 
-  Outgoing outgoing(PartitionSelector partitionSelector) {
+  Outgoing outgoing() {
     Outgoing message = Outgoing.to(topic, body);
     for (Map.Entry<String, String> property : properties.entrySet()) {
       message = Wire.with(message, property.getKey(), property.getValue());
     }
-    return partitionSelector.isAnyPartition()
-        ? message
-        : Wire.in(message, partitionSelector::select);
+    return isForAnyPartition() ? message : Wire.in(message, this::selectPartition);
   }
 
   /** Returns the properties in the wire format. */

@@ -104,9 +104,9 @@ public final class DriverSender implements AutoCloseable {
    * @return the message id
    * @throws DriverException if the server has not confirmed that the message is stored
    */
-  public String send(DriverMessageDraft message, PartitionSelector partitionSelector) {
+  public String send(DriverMessageDraft message) {
     return DriverErrors.translated(
-        failureText(message), () -> wire.sendAlone(message.outgoing(partitionSelector)).id());
+        failureText(message), () -> wire.sendAlone(message.outgoing()).id());
   }
 
   /**
@@ -122,10 +122,8 @@ public final class DriverSender implements AutoCloseable {
    * Sends a message asynchronously. The future completes with the message id, or fails with a
    * {@link DriverException}.
    */
-  public CompletableFuture<String> sendAsync(
-      DriverMessageDraft message, PartitionSelector partitionSelector) {
-    return translated(
-        message, () -> wire.sendPaced(message.outgoing(partitionSelector)).thenApply(Sent::id));
+  public CompletableFuture<String> sendAsync(DriverMessageDraft message) {
+    return translated(message, () -> wire.sendPaced(message.outgoing()).thenApply(Sent::id));
   }
 
   /** Sends messages of one topic asynchronously, as an atomic batch. */
@@ -145,9 +143,9 @@ public final class DriverSender implements AutoCloseable {
   }
 
   /** Sends a message asynchronously. A failure is only logged. */
-  public void sendOneway(DriverMessageDraft message, PartitionSelector partitionSelector) {
+  public void sendOneway(DriverMessageDraft message) {
     CompletableFuture<?> unused =
-        sendAsync(message, partitionSelector)
+        sendAsync(message)
             .exceptionally(failure -> {
               log.warn("A one-way send failed; the message may be lost", failure);
               return "";
@@ -166,12 +164,9 @@ public final class DriverSender implements AutoCloseable {
           ProtocolCodes.BUSY,
           MAX_IN_FLIGHT_BATCHES + " batches of this producer are already in flight");
     }
-    return queueOf(messages.get(0), PartitionSelector.ANYWHERE)
+    return wire.anyQueue(messages.get(0).topic())
         .thenCompose(queue ->
-            connection.sendAsync(
-                queue.broker(),
-                request(queue, 0).with("batch", true).withBody(body.toByteArray()),
-                Set.of()))
+            sendTo(queue, request(queue, 0).with("batch", true).withBody(body.toByteArray())))
         .whenComplete((answer, failure) -> batches.release());
   }
 
@@ -181,25 +176,38 @@ public final class DriverSender implements AutoCloseable {
    *
    * @throws DriverException if the server has not confirmed that the message is stored
    */
-  public HeldMessage hold(DriverMessageDraft message, PartitionSelector partitionSelector) {
+  public HeldMessage hold(DriverMessageDraft message) {
     message.put("TRAN_MSG", "true");
     message.put(PropertyCodec.PRODUCER_GROUP, group);
     String id = message.id(wire);
-    QueueName queue = connection.await(failureText(message), queueOf(message, partitionSelector));
+    QueueName queue = connection.await(failureText(message), queueOf(message));
     OutboundRequest half =
         request(queue, HALF_MESSAGE_FLAG)
             .with("properties", message.propertiesText())
             .withBody(message.body());
     return new HeldMessage(
-        connection, group, queue, id, connection.call(failureText(message), queue.broker(), half));
+        connection, group, queue, id, connection.await(failureText(message), sendTo(queue, half)));
   }
 
-  private CompletableFuture<QueueName> queueOf(
-      DriverMessageDraft message, PartitionSelector partitionSelector) {
-    return partitionSelector.isAnyPartition()
+  /**
+   * Sends a request to a queue of the cached route. A failure refreshes the route, because the
+   * topic may have been recreated without that queue.
+   */
+  private CompletableFuture<InboundFrame> sendTo(QueueName queue, OutboundRequest request) {
+    return connection
+        .sendAsync(queue.broker(), request, Set.of())
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            wire.refreshRoute(queue.topic());
+          }
+        });
+  }
+
+  private CompletableFuture<QueueName> queueOf(DriverMessageDraft message) {
+    return message.isForAnyPartition()
         ? wire.anyQueue(message.topic())
         : wire.writeQueues(message.topic())
-            .thenApply(all -> all.get(partitionSelector.select(all.size())));
+            .thenApply(all -> all.get(message.selectPartition(all.size())));
   }
 
   private OutboundRequest request(QueueName queue, int systemFlag) {
@@ -216,7 +224,7 @@ public final class DriverSender implements AutoCloseable {
   public void close() {
     try {
       if (batches.tryAcquire(
-          MAX_IN_FLIGHT_BATCHES, connection.timeoutMs(), TimeUnit.MILLISECONDS)) {
+          MAX_IN_FLIGHT_BATCHES, connection.settings().timeoutMs(), TimeUnit.MILLISECONDS)) {
         batches.release(MAX_IN_FLIGHT_BATCHES);
       }
     } catch (InterruptedException e) {

@@ -86,6 +86,11 @@ public record DriverSettings(
     return id.substring(Math.max(0, id.length() - MAX_ID_LENGTH));
   }
 
+  /** Returns the consumer group. */
+  public String consumerGroup() {
+    return consumerId.isEmpty() ? COMMON_ID : consumerId;
+  }
+
   /** Omits the secret. */
   @Override
   public String toString() {

@@ -27,11 +27,10 @@ public final class LeasedDelivery {
   private final LeaseReceipt receipt;
   private volatile boolean settled;
 
-  LeasedDelivery(
-      DriverConnection connection, String group, FetchedMessage message, LeaseReceipt receipt) {
+  LeasedDelivery(DriverConnection connection, FetchedMessage message, LeaseReceipt receipt) {
     this.connection = connection;
     this.receipt = receipt;
-    this.group = group;
+    this.group = connection.settings().consumerGroup();
     this.message = message;
   }
 
@@ -89,15 +88,14 @@ public final class LeasedDelivery {
 
   /**
    * Returns the message to the server for a retry. If that request fails, the message is
-   * redelivered when its lease expires.
-   *
-   * @param firstDelayMs the delay before the first retry; it doubles with each further retry, up to
-   *     two hours
+   * redelivered when its lease expires. The delay starts at {@link DriverSettings#retryDelayMs},
+   * and doubles with each further retry, up to two hours.
    */
-  public void retryLater(int firstDelayMs) {
+  public void retryLater() {
+    long firstDelayMs = connection.settings().retryDelayMs();
     int doublings = Math.min(MAX_DOUBLINGS, message.earlierAttempts());
     try {
-      redeliverAfter(Math.min(MAX_DELAY_MS, (long) firstDelayMs << doublings));
+      redeliverAfter(Math.min(MAX_DELAY_MS, firstDelayMs << doublings));
     } catch (DriverException e) {
       log.debug("Could not schedule a retry; the message is redelivered when its lease expires", e);
     }

@@ -24,7 +24,8 @@ public final class ListenerDispatcher implements AutoCloseable {
   private static final long DRAIN_SECONDS = 20;
 
   private final PopReceiver receiver;
-  private final DispatchOptions dispatchOptions;
+  private final String queue;
+  private final int batchSize;
   private final Consumer<List<LeasedDelivery>> listener;
   private final Semaphore freeCalls;
   private final ExecutorService workers;
@@ -35,41 +36,29 @@ public final class ListenerDispatcher implements AutoCloseable {
   private long resumeAtNanos;
   private boolean failing;
 
-  /**
-   * The options for calling a listener.
-   *
-   * @param name the queue's name, for thread names and logs
-   * @param concurrency the maximum number of concurrent calls
-   * @param batch the maximum number of messages per call
-   * @param retryDelayMs the first retry delay after the listener throws; see {@link
-   *     LeasedDelivery#retryLater}
-   */
-  public record DispatchOptions(String name, int concurrency, int batch, int retryDelayMs) {}
-
   private ListenerDispatcher(
-      PopReceiver receiver,
-      DispatchOptions dispatchOptions,
-      Consumer<List<LeasedDelivery>> listener) {
+      PopReceiver receiver, String queue, int batchSize, Consumer<List<LeasedDelivery>> listener) {
     this.receiver = receiver;
-    this.dispatchOptions = dispatchOptions;
+    this.queue = queue;
+    this.batchSize = batchSize;
     this.listener = listener;
-    this.freeCalls = new Semaphore(dispatchOptions.concurrency());
+    this.freeCalls = new Semaphore(receiver.settings().concurrency());
     this.workers = Executors.newCachedThreadPool(task -> new ListenerThread(task, this));
-    this.pollThread = new Thread(this::run, "openmessaging-" + dispatchOptions.name());
+    this.pollThread = new Thread(this::run, "openmessaging-" + queue);
   }
 
   /**
    * Starts polling.
    *
+   * @param queue the queue's name, for thread names and logs
+   * @param batchSize the maximum number of messages per listener call
    * @param listener settles the deliveries; an unsettled message is redelivered when its lease
    *     expires
    */
   public static ListenerDispatcher start(
-      PopReceiver receiver,
-      DispatchOptions dispatchOptions,
-      Consumer<List<LeasedDelivery>> listener) {
+      PopReceiver receiver, String queue, int batchSize, Consumer<List<LeasedDelivery>> listener) {
     ListenerDispatcher listenerDispatcher =
-        new ListenerDispatcher(receiver, dispatchOptions, listener);
+        new ListenerDispatcher(receiver, queue, batchSize, listener);
     listenerDispatcher.pollThread.start();
     return listenerDispatcher;
   }
@@ -120,7 +109,7 @@ public final class ListenerDispatcher implements AutoCloseable {
         log.warn(
             "A listener of {} is still running {} s after its consumer was closed; its"
                 + " messages are delivered again",
-            dispatchOptions.name(),
+            queue,
             DRAIN_SECONDS);
       }
     } catch (InterruptedException e) {
@@ -138,7 +127,7 @@ public final class ListenerDispatcher implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      log.debug("The polling thread of {} was interrupted", dispatchOptions.name(), e);
+      log.debug("The polling thread of {} was interrupted", queue, e);
     }
   }
 
@@ -164,11 +153,11 @@ public final class ListenerDispatcher implements AutoCloseable {
       if (closing || isSuspended()) {
         return true;
       }
-      List<LeasedDelivery> found = receiver.poll(calls * dispatchOptions.batch());
+      List<LeasedDelivery> found = receiver.poll(calls * batchSize);
       succeeded();
-      for (int i = 0; i < found.size(); i += dispatchOptions.batch()) {
+      for (int i = 0; i < found.size(); i += batchSize) {
         List<LeasedDelivery> batch =
-            List.copyOf(found.subList(i, Math.min(found.size(), i + dispatchOptions.batch())));
+            List.copyOf(found.subList(i, Math.min(found.size(), i + batchSize)));
         workers.execute(() -> callListener(batch));
         used++;
       }
@@ -202,14 +191,14 @@ public final class ListenerDispatcher implements AutoCloseable {
   /** Logs only the first of consecutive failures. The recovery is logged once too. */
   private synchronized void failed(RuntimeException cause) {
     if (!failing && !closing) {
-      log.warn("Cannot receive messages of {}; retrying", dispatchOptions.name(), cause);
+      log.warn("Cannot receive messages of {}; retrying", queue, cause);
     }
     failing = true;
   }
 
   private void succeeded() {
     if (failing) {
-      log.info("Messages of {} can be received again", dispatchOptions.name());
+      log.info("Messages of {} can be received again", queue);
     }
     failing = false;
   }
@@ -220,12 +209,10 @@ public final class ListenerDispatcher implements AutoCloseable {
     } catch (RuntimeException | Error e) { // anything that the application throws
       log.warn(
           "The listener of {} failed; its messages are delivered again, beginning with {}",
-          dispatchOptions.name(),
+          queue,
           batch.get(0).message().id(),
           e);
-      batch.stream()
-          .filter(each -> !each.isSettled())
-          .forEach(each -> each.retryLater(dispatchOptions.retryDelayMs()));
+      batch.stream().filter(each -> !each.isSettled()).forEach(LeasedDelivery::retryLater);
     } finally {
       freeCalls.release();
     }
@@ -237,7 +224,7 @@ public final class ListenerDispatcher implements AutoCloseable {
     private final ListenerDispatcher owner;
 
     ListenerThread(Runnable task, ListenerDispatcher owner) {
-      super(task, "openmessaging-" + owner.dispatchOptions.name() + "-listener");
+      super(task, "openmessaging-" + owner.queue + "-listener");
       this.owner = owner;
       setDaemon(true);
     }

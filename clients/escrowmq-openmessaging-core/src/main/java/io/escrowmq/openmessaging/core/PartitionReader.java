@@ -7,6 +7,7 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,12 +77,12 @@ public final class PartitionReader {
    *
    * @param shares is notified of the partitions assigned to this consumer; must not block
    */
-  public Runnable join(Map<String, ConsumerFilter> topics, Wire.Shares shares) {
-    List<io.escrowmq.light.internal.SubscriptionFilter> all =
-        topics.entrySet().stream().map(it -> it.getValue().of(it.getKey())).toList();
+  public Runnable join(Collection<SubscriptionFilter> filters, Wire.Shares shares) {
+
     synchronized (lock) {
       consumerGroupSpec =
-          new ConsumerGroupSpec(consumerGroupSpec.name(), ConsumerGroupSpec.ConsumeMode.POLL, all);
+          new ConsumerGroupSpec(
+              consumerGroupSpec.name(), ConsumerGroupSpec.ConsumeMode.POLL, List.copyOf(filters));
       // Discards prefetched messages, which may have been pulled with a different filter.
       cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
       return connection.wire().join(consumerGroupSpec, shares);

@@ -7,6 +7,7 @@ import io.escrowmq.light.internal.LeaseReceipt;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,30 +42,29 @@ public final class PopReceiver implements AutoCloseable {
   private static final long MISSING_QUEUE_RETRY_MS = 1_000;
 
   private final DriverConnection connection;
-  private final Subscription subscription;
+  private final String topic;
+  private final Supplier<SubscriptionFilter> filter;
   private final ConsumerGroupSpec consumerGroupSpec;
   private final Map<String, CompletableFuture<Boolean>> notifications = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private volatile CachedBrokers brokers = new CachedBrokers(List.of(), System.nanoTime());
 
-  /**
-   * Describes the messages to receive.
-   *
-   * @param group the consumer group
-   * @param consumerFilter the filter, evaluated for each request
-   * @param ackTimeoutMs the lease time of each message
-   */
-  public record Subscription(
-      String group, String topic, Supplier<ConsumerFilter> consumerFilter, int ackTimeoutMs) {}
-
   private record CachedBrokers(List<String> all, long untilNanos) {}
 
-  /** Creates a receiver. The caller still owns the connection. */
-  public PopReceiver(DriverConnection connection, Subscription subscription) {
+  /**
+   * Creates a receiver for the consumer group of the connection's settings. The caller still owns
+   * the connection.
+   *
+   * @param filter returns the topic's filter, and is called for each request
+   */
+  public PopReceiver(
+      DriverConnection connection, String topic, Supplier<SubscriptionFilter> filter) {
     this.connection = connection;
-    this.subscription = subscription;
+    this.topic = topic;
+    this.filter = filter;
     this.consumerGroupSpec =
-        new ConsumerGroupSpec(subscription.group(), ConsumerGroupSpec.ConsumeMode.POP, List.of());
+        new ConsumerGroupSpec(
+            connection.settings().consumerGroup(), ConsumerGroupSpec.ConsumeMode.POP, List.of());
   }
 
   /**
@@ -119,7 +119,7 @@ public final class PopReceiver implements AutoCloseable {
       CompletableFuture.anyOf(futures.toArray(new CompletableFuture<?>[0]))
           .get(pollMs, TimeUnit.MILLISECONDS);
     } catch (TimeoutException nothingNew) {
-      log.trace("No new messages in {}", subscription.topic(), nothingNew);
+      log.trace("No new messages in {}", topic, nothingNew);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new DriverException(
@@ -129,8 +129,12 @@ public final class PopReceiver implements AutoCloseable {
     }
   }
 
+  DriverSettings settings() {
+    return connection.settings();
+  }
+
   private String failureText() {
-    return "cannot receive messages of " + subscription.topic();
+    return "cannot receive messages of " + topic;
   }
 
   /** Ends all waits. Messages already received can still be acknowledged. */
@@ -140,14 +144,14 @@ public final class PopReceiver implements AutoCloseable {
   }
 
   private List<LeasedDelivery> poll(String broker, int max) {
-    var subscriptionFilter = subscription.consumerFilter().get().of(subscription.topic());
+    var subscriptionFilter = filter.get();
     InboundFrame response =
         sendPop(
             broker,
             consumerGroupSpec.pop(
                 subscriptionFilter,
                 Math.min(max, MAX_BATCH_SIZE),
-                subscription.ackTimeoutMs(),
+                settings().ackTimeoutMs(),
                 ClientClock.SYSTEM.nowMs()));
     List<StoredMessage> messages =
         response.code() == ProtocolCodes.SUCCESS ? StoredMessage.allOf(response.body()) : List.of();
@@ -159,10 +163,7 @@ public final class PopReceiver implements AutoCloseable {
     for (int i = 0; i < messages.size(); i++) {
       LeasedDelivery delivery =
           new LeasedDelivery(
-              connection,
-              consumerGroupSpec.name(),
-              new FetchedMessage(messages.get(i), broker),
-              receipts.get(i));
+              connection, new FetchedMessage(messages.get(i), broker), receipts.get(i));
       if (subscriptionFilter.accepts(messages.get(i))) {
         wanted.add(delivery);
       } else {
@@ -194,10 +195,7 @@ public final class PopReceiver implements AutoCloseable {
 
   private CompletableFuture<Boolean> requestNotification(String broker, long pollMs) {
     OutboundRequest request =
-        consumerGroupSpec.notification(
-            subscription.consumerFilter().get().of(subscription.topic()),
-            pollMs,
-            ClientClock.SYSTEM.nowMs());
+        consumerGroupSpec.notification(filter.get(), pollMs, ClientClock.SYSTEM.nowMs());
     return connection.sendAsync(broker, request, Set.of()).thenApply(PopReceiver::hasMessages);
   }
 
@@ -212,7 +210,7 @@ public final class PopReceiver implements AutoCloseable {
   private List<String> brokers() {
     CachedBrokers known = brokers;
     if (System.nanoTime() - known.untilNanos() >= 0) {
-      List<String> all = connection.brokers(subscription.topic());
+      List<String> all = connection.brokers(topic);
       long ageMs = all.isEmpty() ? MISSING_QUEUE_RETRY_MS : ROUTE_REFRESH_MS;
       known = new CachedBrokers(all, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ageMs));
       brokers = known;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class AsyncCommitContext extends AsyncConsumeContext {
 
   private final LeasedDelivery delivery;
-  private final ListenerConsumerBase.DeliverySettler deliverySettler;
+
   private final UncommittedLimiter uncommitted;
   private final AtomicBoolean done = new AtomicBoolean();
 
@@ -21,12 +21,10 @@ final class AsyncCommitContext extends AsyncConsumeContext {
    *
    * @param uncommitted the message is released from this limiter when the result arrives
    */
-  AsyncCommitContext(
-      LeasedDelivery delivery,
-      ListenerConsumerBase.DeliverySettler deliverySettler,
-      UncommittedLimiter uncommitted) {
+  AsyncCommitContext(LeasedDelivery delivery, UncommittedLimiter uncommitted) {
+
     this.delivery = delivery;
-    this.deliverySettler = deliverySettler;
+
     this.uncommitted = uncommitted;
   }
 
@@ -34,7 +32,7 @@ final class AsyncCommitContext extends AsyncConsumeContext {
   public void commit(Action action) {
     if (done.compareAndSet(false, true)) {
       uncommitted.release(delivery);
-      PubSubExceptions.run(() -> deliverySettler.settle(List.of(delivery), action));
+      PubSubExceptions.run(() -> ListenerConsumerBase.settle(List.of(delivery), action));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
-import io.escrowmq.openmessaging.pubsub.ListenerConsumerBase.DeliverySettler;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -24,18 +24,18 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
 
   private final String topic;
   private final int ackTimeoutMs;
-  private final BiConsumer<LeasedDelivery, AsyncCommitContext> listener;
+  private final BiConsumer<FetchedMessage, AsyncCommitContext> listener;
   private final UncommittedLimiter uncommitted = new UncommittedLimiter(MAX_UNCOMMITTED);
 
   AsyncListenerHandler(
-      String topic, int ackTimeoutMs, BiConsumer<LeasedDelivery, AsyncCommitContext> listener) {
+      String topic, int ackTimeoutMs, BiConsumer<FetchedMessage, AsyncCommitContext> listener) {
     this.topic = topic;
     this.ackTimeoutMs = ackTimeoutMs;
     this.listener = listener;
   }
 
   @Override
-  public void handle(List<LeasedDelivery> deliveries, DeliverySettler deliverySettler) {
+  public void handle(List<LeasedDelivery> deliveries) {
     LeasedDelivery delivery = deliveries.get(0);
     try {
       if (!uncommitted.admit(delivery, ackTimeoutMs)) {
@@ -49,7 +49,7 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
       Thread.currentThread().interrupt();
       return;
     }
-    listener.accept(delivery, new AsyncCommitContext(delivery, deliverySettler, uncommitted));
+    listener.accept(delivery.message(), new AsyncCommitContext(delivery, uncommitted));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.escrowmq.openmessaging.core.PopReceiver;
 import io.openmessaging.api.ConsumeContext;
 import io.openmessaging.api.GenericMessage;
 import io.openmessaging.api.Message;
+import io.openmessaging.api.MessageSelector;
 import io.openmessaging.api.batch.BatchConsumer;
 import io.openmessaging.api.batch.BatchMessageListener;
 import io.openmessaging.api.batch.GenericBatchMessageListener;
@@ -27,13 +28,13 @@ final class EscrowBatchConsumer extends ListenerConsumerBase implements BatchCon
   public void subscribe(String topic, @Nullable String tags, BatchMessageListener listener) {
     listen(
         topic,
-        FilterExpressions.of(tags),
-        (deliveries, deliverySettler) -> {
+        MessageSelector.byTag(tags),
+        deliveries -> {
           List<Message> messages = new ArrayList<>();
           for (LeasedDelivery each : deliveries) {
             messages.add(MessageMapping.received(each.message()));
           }
-          deliverySettler.settle(deliveries, listener.consume(messages, new ConsumeContext()));
+          settle(deliveries, listener.consume(messages, new ConsumeContext()));
         });
   }
 
@@ -42,15 +43,15 @@ final class EscrowBatchConsumer extends ListenerConsumerBase implements BatchCon
       String topic, @Nullable String tags, GenericBatchMessageListener<T> listener) {
     listen(
         topic,
-        FilterExpressions.of(tags),
-        (deliveries, deliverySettler) -> {
+        MessageSelector.byTag(tags),
+        deliveries -> {
           List<GenericMessage<T>> messages = new ArrayList<>();
           for (LeasedDelivery each : deliveries) {
             messages.add(
                 MessageMapping.received(
                     each.message(), driverPayloadCodec(), listener.payloadClass()));
           }
-          deliverySettler.settle(deliveries, listener.consume(messages, new ConsumeContext()));
+          settle(deliveries, listener.consume(messages, new ConsumeContext()));
         });
   }
 }

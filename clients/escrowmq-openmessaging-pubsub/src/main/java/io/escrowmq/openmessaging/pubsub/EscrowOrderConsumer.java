@@ -4,9 +4,8 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.openmessaging.core.DriverConnection;
-import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.FetchedMessage;
@@ -42,7 +41,7 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
   private io.escrowmq.light.@Nullable Subscription listening;
 
   private record Subscription(
-      ConsumerFilter consumerFilter, Function<FetchedMessage, OrderAction> listener) {}
+      SubscriptionFilter filter, Function<FetchedMessage, OrderAction> listener) {}
 
   EscrowOrderConsumer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
     super(settings);
@@ -53,9 +52,7 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
   synchronized DriverConnection open() {
     DriverConnection opening = DriverConnection.open(settings(), driverCredentials());
     try {
-      subscriptions
-          .keySet()
-          .forEach(topic -> opening.ensureConsumerGroup(topic, settings().consumerId()));
+      subscriptions.keySet().forEach(opening::ensureConsumerGroup);
       startListening(opening);
       return opening;
     } catch (DriverException e) {
@@ -72,40 +69,30 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
 
   @Override
   public void subscribe(String topic, @Nullable String tags, MessageOrderListener listener) {
-    subscribe(topic, FilterExpressions.of(tags), listener);
+    subscribe(topic, MessageSelector.byTag(tags), listener);
   }
 
   @Override
   public void subscribe(
       String topic, @Nullable MessageSelector selector, MessageOrderListener listener) {
-    subscribe(topic, FilterExpressions.of(selector), listener);
+    listen(
+        topic,
+        selector,
+        message -> listener.consume(MessageMapping.received(message), new ConsumeOrderContext()));
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable String tags, GenericMessageOrderListener<T> listener) {
-    subscribe(topic, FilterExpressions.of(tags), listener);
+    subscribe(topic, MessageSelector.byTag(tags), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable MessageSelector selector, GenericMessageOrderListener<T> listener) {
-    subscribe(topic, FilterExpressions.of(selector), listener);
-  }
-
-  private void subscribe(
-      String topic, ConsumerFilter consumerFilter, MessageOrderListener listener) {
     listen(
         topic,
-        consumerFilter,
-        message -> listener.consume(MessageMapping.received(message), new ConsumeOrderContext()));
-  }
-
-  private <T> void subscribe(
-      String topic, ConsumerFilter consumerFilter, GenericMessageOrderListener<T> listener) {
-    listen(
-        topic,
-        consumerFilter,
+        selector,
         message ->
             listener.consume(
                 MessageMapping.received(message, driverPayloadCodec, listener.payloadClass()),
@@ -113,16 +100,16 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
   }
 
   private synchronized void listen(
-      String topic, ConsumerFilter consumerFilter, Function<FetchedMessage, OrderAction> listener) {
+      String topic,
+      @Nullable MessageSelector selector,
+      Function<FetchedMessage, OrderAction> listener) {
     PubSubExceptions.run(() -> {
-      if (topic == null || topic.isBlank()) {
-        throw new DriverException(DriverErrorCode.BAD_REQUEST, "the name of the topic is missing");
-      }
+      SubscriptionFilter filter = FilterExpressions.of(topic, selector);
       DriverConnection now = runningOrNull();
       if (now != null) {
-        now.ensureConsumerGroup(topic, settings().consumerId());
+        now.ensureConsumerGroup(topic);
       }
-      subscriptions.put(topic, new Subscription(consumerFilter, listener));
+      subscriptions.put(topic, new Subscription(filter, listener));
       resubscribe();
     });
   }
@@ -152,10 +139,7 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
 
   private void startListening(DriverConnection connection) {
     if (!subscriptions.isEmpty()) {
-      var subscriptionFilters =
-          subscriptions.entrySet().stream()
-              .map(it -> it.getValue().consumerFilter().of(it.getKey()))
-              .toList();
+      var subscriptionFilters = subscriptions.values().stream().map(Subscription::filter).toList();
       Verdict retry =
           Verdict.retryAfter(
               Duration.ofMillis(Math.min(MAX_RETRY_DELAY_MS, settings().retryDelayMs())));

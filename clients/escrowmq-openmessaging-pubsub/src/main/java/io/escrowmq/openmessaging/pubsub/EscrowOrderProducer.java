@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.SendResult;
@@ -16,7 +17,7 @@ final class EscrowOrderProducer extends PubSubProducerBase implements OrderProdu
   public SendResult send(Message message, String shardingKey) {
     return PubSubExceptions.translated(() -> {
       var mapped = MessageMapping.toServer(message);
-      MessageMapping.setOrderingKey(mapped, shardingKey);
+      mapped.put(PropertyCodec.ORDERING_KEY, shardingKey);
       return send(message, mapped);
     });
   }

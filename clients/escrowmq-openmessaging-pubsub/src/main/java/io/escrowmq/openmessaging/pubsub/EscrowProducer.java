@@ -34,8 +34,7 @@ final class EscrowProducer extends PubSubProducerBase implements Producer {
   @Override
   public void sendOneway(Message message) {
     try {
-      var mapped = MessageMapping.toServer(message);
-      running().sendOneway(mapped, MessageMapping.partitionSelector(mapped));
+      running().sendOneway(MessageMapping.toServer(message));
     } catch (DriverException e) {
       log.warn("A one-way send failed; the message is lost", e);
     }
@@ -55,8 +54,7 @@ final class EscrowProducer extends PubSubProducerBase implements Producer {
 
   private CompletableFuture<String> startSend(Message message) {
     try {
-      var mapped = MessageMapping.toServer(message);
-      return running().sendAsync(mapped, MessageMapping.partitionSelector(mapped));
+      return running().sendAsync(MessageMapping.toServer(message));
     } catch (DriverException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -2,7 +2,7 @@ package io.escrowmq.openmessaging.pubsub;
 
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.openmessaging.core.DriverConnection;
 import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
@@ -43,7 +43,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
   private static final int PARTITION_POLL_MS = 2_000;
 
   /** This field and the next two are guarded by this object. */
-  private final Map<String, ConsumerFilter> subscribed = new LinkedHashMap<>();
+  private final Map<String, SubscriptionFilter> subscribed = new LinkedHashMap<>();
 
   private List<QueueName> assigned = List.of();
   private Runnable leave = () -> {};
@@ -82,9 +82,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
             new ConcurrentHashMap<>(),
             new ConcurrentHashMap<>());
     try {
-      topics()
-          .keySet()
-          .forEach(topic -> connection.ensureConsumerGroup(topic, settings().consumerId()));
+      topics().keySet().forEach(connection::ensureConsumerGroup);
       topicListeners.keySet().forEach(topic -> refreshPartitions(starting, topic));
       join(starting);
     } catch (DriverException e) {
@@ -121,9 +119,9 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
     ending.connection().close();
   }
 
-  private Map<String, ConsumerFilter> topics() {
-    Map<String, ConsumerFilter> all = new LinkedHashMap<>(subscribed);
-    assigned.forEach(queue -> all.put(queue.topic(), ConsumerFilter.ALL));
+  private Map<String, SubscriptionFilter> topics() {
+    Map<String, SubscriptionFilter> all = new LinkedHashMap<>(subscribed);
+    assigned.forEach(queue -> all.put(queue.topic(), SubscriptionFilter.all(queue.topic())));
     return all;
   }
 
@@ -135,10 +133,11 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
     leave.run();
     if (subscribed.isEmpty()) {
       now.reader().read(any -> true, assigned);
-      leave = now.reader().join(topics(), (topic, all, owned) -> {});
+      leave = now.reader().join(topics().values(), (topic, all, owned) -> {});
     } else {
       leave =
-          now.reader().join(topics(), (topic, all, owned) -> onAssignment(now, topic, all, owned));
+          now.reader()
+              .join(topics().values(), (topic, all, owned) -> onAssignment(now, topic, all, owned));
     }
   }
 
@@ -180,16 +179,14 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
 
   @Override
   public void subscribe(String topic, @Nullable String tags) {
-    subscribe(topic, FilterExpressions.of(tags));
+    subscribe(topic, MessageSelector.byTag(tags));
   }
 
   @Override
   public void subscribe(String topic, @Nullable MessageSelector selector) {
-    subscribe(topic, FilterExpressions.of(selector));
-  }
-
-  private void subscribe(String topic, ConsumerFilter consumerFilter) {
-    change(List.of(topic), () -> assigned.isEmpty(), () -> subscribed.put(topic, consumerFilter));
+    SubscriptionFilter filter =
+        PubSubExceptions.translated(() -> FilterExpressions.of(topic, selector));
+    change(List.of(topic), () -> assigned.isEmpty(), () -> subscribed.put(topic, filter));
   }
 
   @Override
@@ -211,8 +208,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
       }
       PullResources now = runningOrNull();
       if (now != null) {
-        topics.forEach(
-            topic -> now.connection().ensureConsumerGroup(topic, settings().consumerId()));
+        topics.forEach(now.connection()::ensureConsumerGroup);
       }
       change.run();
       if (now != null) {

@@ -98,8 +98,7 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
   @Override
   public TransactionalResult prepare(Message message) {
     return PubSubExceptions.translated(() -> {
-      var mapped = MessageMapping.toServer(message);
-      var held = running().hold(mapped, MessageMapping.partitionSelector(mapped));
+      var held = running().hold(MessageMapping.toServer(message));
       return MessageMapping.stored(message, held.id(), new PreparedMessageResult(held));
     });
   }

@@ -1,27 +1,31 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
+import io.escrowmq.openmessaging.core.DriverException;
 import io.openmessaging.api.ExpressionType;
 import io.openmessaging.api.MessageSelector;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the API's tag expressions and selectors to filters. */
+/** Converts the API's message selectors to the light client's filters. */
 final class FilterExpressions {
 
   private FilterExpressions() {}
 
-  /** Converts a tag expression. Null selects all messages. */
-  static ConsumerFilter of(@Nullable String tags) {
-    return tags == null ? ConsumerFilter.ALL : ConsumerFilter.tags(tags);
-  }
-
-  /** Converts a tag expression or an SQL condition. Null selects all messages. */
-  static ConsumerFilter of(@Nullable MessageSelector selector) {
+  /**
+   * Converts a tag expression or an SQL condition. Null selects all messages.
+   *
+   * @throws DriverException if the topic is missing
+   */
+  static SubscriptionFilter of(String topic, @Nullable MessageSelector selector) {
+    if (topic == null || topic.isBlank()) {
+      throw new DriverException(DriverErrorCode.BAD_REQUEST, "the name of the topic is missing");
+    }
     if (selector == null || selector.getSubExpression() == null) {
-      return ConsumerFilter.ALL;
+      return SubscriptionFilter.all(topic);
     }
     return selector.getType() == ExpressionType.SQL92
-        ? ConsumerFilter.sql(selector.getSubExpression())
-        : ConsumerFilter.tags(selector.getSubExpression());
+        ? SubscriptionFilter.where(topic, selector.getSubExpression())
+        : SubscriptionFilter.tags(topic, selector.getSubExpression());
   }
 }

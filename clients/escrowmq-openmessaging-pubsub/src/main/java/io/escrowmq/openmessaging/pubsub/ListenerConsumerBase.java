@@ -1,8 +1,7 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.openmessaging.core.DriverConnection;
-import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
@@ -10,6 +9,7 @@ import io.escrowmq.openmessaging.core.ListenerDispatcher;
 import io.escrowmq.openmessaging.core.PopReceiver;
 import io.openmessaging.api.Action;
 import io.openmessaging.api.ConsumerBase;
+import io.openmessaging.api.MessageSelector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,27 +28,24 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
   private final Map<String, ListenerDispatcher> active = new LinkedHashMap<>();
 
   /** The filter and the handler of one topic. */
-  private record Subscription(ConsumerFilter consumerFilter, DeliveryHandler deliveryHandler) {}
+  private record Subscription(SubscriptionFilter filter, DeliveryHandler deliveryHandler) {}
 
   /** Processes deliveries, and settles them immediately or later. */
   interface DeliveryHandler {
 
     /** Processes the deliveries of one listener call. */
-    void handle(List<LeasedDelivery> deliveries, DeliverySettler deliverySettler);
+    void handle(List<LeasedDelivery> deliveries);
 
     /** Waits for deliveries that are settled asynchronously. */
     default void awaitSettled() {}
   }
 
   /** Acknowledges or retries deliveries, depending on the listener's result. */
-  record DeliverySettler(int retryDelayMs) {
-
-    void settle(List<LeasedDelivery> deliveries, @Nullable Action action) {
-      if (action == Action.CommitMessage) {
-        LeasedDelivery.acknowledge(deliveries);
-      } else {
-        deliveries.forEach(each -> each.retryLater(retryDelayMs));
-      }
+  static void settle(List<LeasedDelivery> deliveries, @Nullable Action action) {
+    if (action == Action.CommitMessage) {
+      LeasedDelivery.acknowledge(deliveries);
+    } else {
+      deliveries.forEach(LeasedDelivery::retryLater);
     }
   }
 
@@ -90,14 +87,13 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
   }
 
   /** Sets the listener of a topic, replacing any previous listener. */
-  final void listen(String topic, ConsumerFilter consumerFilter, DeliveryHandler deliveryHandler) {
+  final void listen(
+      String topic, @Nullable MessageSelector selector, DeliveryHandler deliveryHandler) {
     PubSubExceptions.run(() -> {
-      if (topic == null || topic.isBlank()) {
-        throw new DriverException(DriverErrorCode.BAD_REQUEST, "the name of the topic is missing");
-      }
+      Subscription subscription =
+          new Subscription(FilterExpressions.of(topic, selector), deliveryHandler);
       @Nullable ListenerDispatcher replaced;
       synchronized (this) {
-        Subscription subscription = new Subscription(consumerFilter, deliveryHandler);
         DriverConnection open = runningOrNull();
         ListenerDispatcher begun = open == null ? null : startListening(open, topic, subscription);
         subscriptions.put(topic, subscription);
@@ -124,20 +120,11 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
   private ListenerDispatcher startListening(
       DriverConnection open, String topic, Subscription subscription) {
     // A consumer without permission gets an exception here, rather than only a log entry later.
-    open.ensureConsumerGroup(topic, settings().consumerId());
-    PopReceiver receiver =
-        new PopReceiver(
-            open,
-            new PopReceiver.Subscription(
-                settings().consumerId(),
-                topic,
-                subscription::consumerFilter,
-                settings().ackTimeoutMs()));
-    DeliverySettler deliverySettler = new DeliverySettler(settings().retryDelayMs());
+    open.ensureConsumerGroup(topic);
     return ListenerDispatcher.start(
-        receiver,
-        new ListenerDispatcher.DispatchOptions(
-            topic, settings().concurrency(), batch, settings().retryDelayMs()),
-        deliveries -> subscription.deliveryHandler().handle(deliveries, deliverySettler));
+        new PopReceiver(open, topic, subscription::filter),
+        topic,
+        batch,
+        subscription.deliveryHandler()::handle);
   }
 }

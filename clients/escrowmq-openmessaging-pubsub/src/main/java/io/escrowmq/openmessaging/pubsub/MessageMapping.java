@@ -4,7 +4,6 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.openmessaging.core.DriverMessageDraft;
 import io.escrowmq.openmessaging.core.FetchedMessage;
-import io.escrowmq.openmessaging.core.PartitionSelector;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.Message.SystemPropKey;
@@ -31,17 +30,6 @@ final class MessageMapping {
       mapped.put(PropertyCodec.DELIVER_AT, Long.toString(message.getStartDeliverTime()));
     }
     return mapped;
-  }
-
-  /** Sets the ordering key. Messages with the same key are delivered in order. */
-  static void setOrderingKey(DriverMessageDraft message, String shardingKey) {
-    message.put(PropertyCodec.ORDERING_KEY, shardingKey);
-  }
-
-  /** Returns the partition selector of a message. */
-  static PartitionSelector partitionSelector(DriverMessageDraft message) {
-    String key = message.property(PropertyCodec.ORDERING_KEY);
-    return key == null ? PartitionSelector.ANYWHERE : PartitionSelector.by(key);
   }
 
   /** Sets the id of a stored message on the message and on the result. */

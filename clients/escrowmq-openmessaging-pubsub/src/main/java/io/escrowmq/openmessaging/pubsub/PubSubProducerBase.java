@@ -43,10 +43,7 @@ abstract class PubSubProducerBase extends PubSubClientBase<DriverSender> impleme
 
   /** Sends a message and waits until it is stored. */
   final SendResult send(Message message, DriverMessageDraft mapped) {
-    return MessageMapping.stored(
-        message,
-        running().send(mapped, MessageMapping.partitionSelector(mapped)),
-        new SendResult());
+    return MessageMapping.stored(message, running().send(mapped), new SendResult());
   }
 
   @Override

@@ -1,13 +1,12 @@
 package io.escrowmq.openmessaging.standard;
 
 import io.escrowmq.light.Outcome;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.openmessaging.exception.OMSTransactionException;
 import io.openmessaging.producer.TransactionStateCheckListener.TransactionalContext;
 
 /** Records a check listener's answer, which defaults to "unknown". Thread-safe. */
 final class CheckBackContext implements TransactionalContext {
-
-  private static final int TRANSACTION = 1500;
 
   private Outcome state = Outcome.UNKNOWN;
   private boolean ended;
@@ -36,7 +35,7 @@ final class CheckBackContext implements TransactionalContext {
   private synchronized void setOutcome(Outcome answer) {
     if (ended) {
       throw new OMSTransactionException(
-          TRANSACTION,
+          DriverErrorCode.TRANSACTION.statusCode(),
           "the check listener has already returned, and its answer was sent: answer within"
               + " check(); the server repeats the check-back while the answer is \"unknown\"");
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.openmessaging.KeyValue;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 public class EscrowAccessPoint implements MessagingAccessPoint {
 
   private static final String VERSION = "1.0.0-alpha";
-  private static final int BODY_TOO_LARGE = 1413;
 
   /** The value that the API sets when the URL has no account. */
   private static final String NO_ACCOUNT = "null";
@@ -80,10 +80,10 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
   static Message message(@Nullable String queue, byte @Nullable [] body) {
     if (body != null && body.length > DriverSender.MAX_BODY_BYTES) {
       throw new OMSMessageFormatException(
-          BODY_TOO_LARGE,
-          "the body has %s bytes, but at most %s are"
-                  .formatted(body.length, DriverSender.MAX_BODY_BYTES)
-              + " allowed: split the message, or send a reference to the data");
+          DriverErrorCode.BODY_TOO_LARGE.statusCode(),
+          ("the body has %s bytes, but at most %s are allowed: split the message, or send a"
+                  + " reference to the data")
+              .formatted(body.length, DriverSender.MAX_BODY_BYTES));
     }
     EscrowMessage message = new EscrowMessage(EscrowMessageReceipt.NOT_RECEIVED, body);
     message.header().setDestination(queue);

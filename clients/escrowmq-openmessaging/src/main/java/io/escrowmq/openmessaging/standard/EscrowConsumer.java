@@ -245,25 +245,23 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
   /** Starts receiving. Fails if the queue does not exist. */
   private Binding activate(Binding wanted, ConsumerResources now) {
     String topic = names.topic(wanted.queue());
-    String id = settings.consumerId().isEmpty() ? DriverSettings.COMMON_ID : settings.consumerId();
+
     now.connection().partitions(topic);
     // A consumer without permission gets an exception here, rather than only a log entry later.
-    now.connection().ensureConsumerGroup(topic, id);
+    now.connection().ensureConsumerGroup(topic);
     PopReceiver receiver =
-        new PopReceiver(
-            now.connection(),
-            new PopReceiver.Subscription(
-                id, topic, () -> now.rules().filter(topic), settings.ackTimeoutMs()));
+        new PopReceiver(now.connection(), topic, () -> now.rules().filter(topic));
     InterceptedListener calls = wanted.calls();
     if (calls == null) {
       return new Binding(wanted.queue(), null, new ActiveBinding(receiver, null));
     }
-    ListenerDispatcher.DispatchOptions dispatchOptions =
-        new ListenerDispatcher.DispatchOptions(
-            wanted.queue(), settings.concurrency(), calls.batch(), settings.retryDelayMs());
+
     ListenerDispatcher listenerDispatcher =
         ListenerDispatcher.start(
-            receiver, dispatchOptions, batch -> calls.accept(now.mapping().received(batch)));
+            receiver,
+            wanted.queue(),
+            calls.batch(),
+            batch -> calls.accept(now.mapping().received(batch)));
     return new Binding(wanted.queue(), calls, new ActiveBinding(receiver, listenerDispatcher));
   }
 

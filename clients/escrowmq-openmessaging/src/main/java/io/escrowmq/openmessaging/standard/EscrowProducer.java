@@ -5,6 +5,7 @@ import io.escrowmq.openmessaging.core.DriverConnection;
 import io.escrowmq.openmessaging.core.DriverCredentials;
 import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
+import io.escrowmq.openmessaging.core.DriverMessageDraft;
 import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.FetchedMessage;
@@ -91,9 +92,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     return StandardExceptions.translated(() -> {
       SendInterceptorChain sendInterceptorChain =
           new SendInterceptorChain(interceptors, List.of(message));
-      for (AddressedMessage each : outgoing(message)) {
-        running().sender().send(each.message(), each.partitionSelector());
-      }
+      outgoing(message).forEach(running().sender()::send);
       sendInterceptorChain.sent();
       return new Sent(message.header().getMessageId());
     });
@@ -105,9 +104,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
       SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
       SendPlan sendPlan = SendPlan.of(outgoing(messages));
       sendPlan.batches().forEach(running().sender()::send);
-      sendPlan
-          .single()
-          .forEach(each -> running().sender().send(each.message(), each.partitionSelector()));
+      sendPlan.single().forEach(running().sender()::send);
       sendInterceptorChain.sent();
     });
   }
@@ -125,9 +122,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
       SendPlan sendPlan = SendPlan.of(outgoing(messages));
       List<CompletableFuture<?>> results = new ArrayList<>();
       sendPlan.batches().forEach(batch -> results.add(sender.sendAsync(batch)));
-      sendPlan
-          .single()
-          .forEach(each -> results.add(sender.sendAsync(each.message(), each.partitionSelector())));
+      sendPlan.single().forEach(each -> results.add(sender.sendAsync(each)));
       String ids =
           messages.stream()
               .map(each -> each.header().getMessageId())
@@ -153,9 +148,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   public void sendOneway(List<Message> messages) {
     try {
       SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
-      for (AddressedMessage each : outgoing(messages)) {
-        running().sender().sendOneway(each.message(), each.partitionSelector());
-      }
+      outgoing(messages).forEach(running().sender()::sendOneway);
       sendInterceptorChain.sent();
     } catch (DriverException e) {
       log.warn("A one-way send failed; its messages are lost", e);
@@ -192,12 +185,12 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   }
 
   /** Sends all messages as half messages. If one fails, rolls back those already sent. */
-  private List<HeldMessage> hold(List<AddressedMessage> messages) {
+  private List<HeldMessage> hold(List<DriverMessageDraft> messages) {
     List<HeldMessage> held = new ArrayList<>();
     try {
-      for (AddressedMessage each : messages) {
-        MessageMapping.inTransaction(each.message());
-        held.add(running().sender().hold(each.message(), each.partitionSelector()));
+      for (DriverMessageDraft each : messages) {
+        MessageMapping.inTransaction(each);
+        held.add(running().sender().hold(each));
       }
       return List.copyOf(held);
     } catch (DriverException e) {
@@ -210,7 +203,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     }
   }
 
-  private List<AddressedMessage> outgoing(List<Message> messages) {
+  private List<DriverMessageDraft> outgoing(List<Message> messages) {
     if (messages.isEmpty()) {
       throw new DriverException(DriverErrorCode.BAD_REQUEST, "the list of messages is empty");
     }
@@ -221,20 +214,20 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
    * Returns a copy for each routing target, followed by the message itself. The original comes
    * last, so that the copies are stored once the original is.
    */
-  private List<AddressedMessage> outgoing(Message message) {
+  private List<DriverMessageDraft> outgoing(Message message) {
     ProducerResources now = running();
     String topic = names.topic(message.header().getDestination());
     stamp(message, now.sender());
-    List<AddressedMessage> all = new ArrayList<>();
+    List<DriverMessageDraft> all = new ArrayList<>();
     for (String target : now.rules().targets(topic)) {
-      all.add(
-          new AddressedMessage(
-              now.mapping().toServer(message, target),
-              MessageMapping.partitionSelectorOfCopy(message)));
+      all.add(now.mapping().toServer(message, target));
     }
-    all.add(
-        new AddressedMessage(
-            now.mapping().toServer(message, topic), MessageMapping.partitionSelector(message)));
+    DriverMessageDraft original = now.mapping().toServer(message, topic);
+    // A partition number applies only to the original queue, so the copies do not get it.
+    message
+        .extensionHeader()
+        .ifPresent(extension -> original.setPartition(extension.getPartiton()));
+    all.add(original);
     return all;
   }
 

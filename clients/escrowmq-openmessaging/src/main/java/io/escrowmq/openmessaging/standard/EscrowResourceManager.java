@@ -4,7 +4,7 @@ import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.openmessaging.core.DriverConnection;
 import io.escrowmq.openmessaging.core.DriverCredentials;
 import io.escrowmq.openmessaging.core.DriverErrorCode;
@@ -149,7 +149,7 @@ final class EscrowResourceManager implements ResourceManager {
           new ConsumerGroupSpec(
               DriverSettings.COMMON_ID, ConsumerGroupSpec.ConsumeMode.POP, List.of());
       OutboundRequest check =
-          any.check(ConsumerFilter.sql(condition).of(topic), DriverSettings.COMMON_ID);
+          any.check(SubscriptionFilter.where(topic, condition), DriverSettings.COMMON_ID);
       connection.brokers(topic).stream()
           .limit(1)
           .forEach(
@@ -229,11 +229,9 @@ final class EscrowResourceManager implements ResourceManager {
   }
 
   private void run(Consumer<DriverConnection> action) {
-    StandardExceptions.run(() -> {
-      try (DriverConnection connection =
-          DriverConnection.open(settings, new DriverCredentials(settings))) {
-        action.accept(connection);
-      }
+    get(connection -> {
+      action.accept(connection);
+      return true;
     });
   }
 

@@ -6,7 +6,6 @@ import io.escrowmq.openmessaging.core.DriverConnection;
 import io.escrowmq.openmessaging.core.DriverMessageDraft;
 import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
-import io.escrowmq.openmessaging.core.PartitionSelector;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.extension.ExtensionHeader;
 import io.openmessaging.message.Header;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between OpenMessaging messages and server messages. Headers that the server has no field
@@ -55,9 +53,9 @@ final class MessageMapping {
       UserProperties.put(mapped, name, String.valueOf(message.properties().getString(name)));
     }
     Header header = message.header();
-    put(mapped, PropertyCodec.ID, header.getMessageId());
+    mapped.put(PropertyCodec.ID, header.getMessageId());
     put(mapped, BORN_TIMESTAMP, header.getBornTimestamp());
-    put(mapped, BORN_HOST, header.getBornHost());
+    mapped.put(BORN_HOST, header.getBornHost());
     put(mapped, DURABILITY, header.getDurability());
     put(mapped, COMPRESSION, header.getCompression());
     if (header.getPriority() != EscrowHeader.DEFAULT_PRIORITY) {
@@ -68,47 +66,22 @@ final class MessageMapping {
   }
 
   private static void extend(DriverMessageDraft mapped, ExtensionHeader extension) {
-    put(mapped, CORRELATION_ID, extension.getCorrelationId());
-    put(mapped, TRANSACTION_ID, extension.getTransactionId());
-    put(mapped, TRACE_ID, extension.getTraceId());
+    mapped.put(CORRELATION_ID, extension.getCorrelationId());
+    mapped.put(TRANSACTION_ID, extension.getTransactionId());
+    mapped.put(TRACE_ID, extension.getTraceId());
     put(mapped, DELAY_TIME, extension.getDelayTime());
     put(mapped, EXPIRE_TIME, extension.getExpireTime());
-    String key = extension.getMessageKey();
-    if (key != null && !key.isEmpty()) {
-      put(mapped, PropertyCodec.KEYS, key);
-      put(mapped, PropertyCodec.ORDERING_KEY, key);
-    }
+    mapped.put(PropertyCodec.KEYS, extension.getMessageKey());
+    mapped.put(PropertyCodec.ORDERING_KEY, extension.getMessageKey());
     if (extension.getDelayTime() > 0) {
       put(mapped, DriverMessageDraft.DELAY, extension.getDelayTime());
     }
   }
 
-  /** Returns the partition selector that the message's headers request. */
-  static PartitionSelector partitionSelector(Message message) {
-    ExtensionHeader extension = message.extensionHeader().orElse(null);
-    if (extension == null) {
-      return PartitionSelector.ANYWHERE;
-    }
-    if (extension.getPartiton() >= 0) {
-      return PartitionSelector.at(extension.getPartiton());
-    }
-    String key = extension.getMessageKey();
-    return key == null || key.isEmpty() ? PartitionSelector.ANYWHERE : PartitionSelector.by(key);
-  }
-
-  /**
-   * Returns the partition selector for a routed copy: keeps the ordering key, but ignores a
-   * partition number, which applies only to the original queue.
-   */
-  static PartitionSelector partitionSelectorOfCopy(Message message) {
-    PartitionSelector requested = partitionSelector(message);
-    return requested.partition() >= 0 ? PartitionSelector.ANYWHERE : requested;
-  }
-
   /** Sets the transaction id to the message id, unless a transaction id is already set. */
   static void inTransaction(DriverMessageDraft message) {
     if (message.property(TRANSACTION_ID) == null) {
-      put(message, TRANSACTION_ID, message.property(PropertyCodec.ID));
+      message.put(TRANSACTION_ID, message.property(PropertyCodec.ID));
     }
   }
 
@@ -186,10 +159,6 @@ final class MessageMapping {
     List<QueueName> now = connection.partitions(topic);
     partitions.put(topic, now);
     return now.indexOf(message.partition());
-  }
-
-  private static void put(DriverMessageDraft message, String name, @Nullable String value) {
-    message.put(name, value);
   }
 
   /** Omits the property if the value is 0, which is the default. */

@@ -3,7 +3,7 @@ package io.escrowmq.openmessaging.standard;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.openmessaging.core.DriverConnection;
 import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
@@ -83,9 +83,9 @@ final class QueueRulesCache {
   }
 
   /** Returns the filter that applies to all consumers of a topic. */
-  synchronized ConsumerFilter filter(String topic) {
+  synchronized SubscriptionFilter filter(String topic) {
     refresh();
-    return ConsumerFilter.sql(filters.getOrDefault(topic, ""));
+    return SubscriptionFilter.where(topic, filters.getOrDefault(topic, ""));
   }
 
   /**

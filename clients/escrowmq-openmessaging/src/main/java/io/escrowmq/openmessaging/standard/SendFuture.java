@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.openmessaging.Future;
 import io.openmessaging.FutureListener;
@@ -23,10 +24,8 @@ final class SendFuture<V> implements Future<V> {
 
   private static final Logger log = LoggerFactory.getLogger(SendFuture.class);
 
-  /** The standard's status codes for a timeout and for a bad request. */
-  private static final int TIMED_OUT = 1410;
-
-  private static final int BAD_REQUEST = 1400;
+  private static final int TIMED_OUT = DriverErrorCode.TIMED_OUT.statusCode();
+  private static final int BAD_REQUEST = DriverErrorCode.BAD_REQUEST.statusCode();
 
   private final CompletableFuture<V> result;
 

@@ -12,16 +12,14 @@ import java.util.Map;
  * @param batches one atomic batch for each queue
  * @param single messages that must be sent individually
  */
-record SendPlan(List<List<DriverMessageDraft>> batches, List<AddressedMessage> single) {
+record SendPlan(List<List<DriverMessageDraft>> batches, List<DriverMessageDraft> single) {
 
-  static SendPlan of(List<AddressedMessage> messages) {
+  static SendPlan of(List<DriverMessageDraft> messages) {
     Map<String, List<DriverMessageDraft>> byTopic = new LinkedHashMap<>();
-    List<AddressedMessage> single = new ArrayList<>();
-    for (AddressedMessage each : messages) {
+    List<DriverMessageDraft> single = new ArrayList<>();
+    for (DriverMessageDraft each : messages) {
       if (messages.size() > 1 && each.fitsInBatch()) {
-        byTopic
-            .computeIfAbsent(each.message().topic(), topic -> new ArrayList<>())
-            .add(each.message());
+        byTopic.computeIfAbsent(each.topic(), topic -> new ArrayList<>()).add(each);
       } else {
         single.add(each);
       }

@@ -134,6 +134,21 @@ final class HeadersIT {
   }
 
   @Test
+  void aKeyWithANegativeHashHasTheSamePartitionAsInOtherClients() {
+    String key = "customer-4";
+    int expected = Math.abs(key.hashCode() % 8);
+    assertThat(Math.floorMod(key.hashCode(), 8)).isNotEqualTo(expected);
+    String queue = kit.queue();
+    Producer producer = kit.producer();
+    Message message = producer.createMessage(queue, "m".getBytes(UTF_8));
+    extension(message).setMessageKey(key);
+
+    producer.send(message);
+
+    assertThat(extension(kit.consumer(queue).receive(Kit.SOON)).getPartiton()).isEqualTo(expected);
+  }
+
+  @Test
   void messagesOfOneKeyShareAPartitionInTheirOrder() {
     String queue = kit.queue();
     Producer producer = kit.producer();
