@@ -15,9 +15,11 @@ import io.openmessaging.interceptor.ConsumerInterceptor;
 import io.openmessaging.interceptor.Context;
 import io.openmessaging.message.Message;
 import io.openmessaging.producer.Producer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,8 +27,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** {@code Consumer}: by asking, by a listener, and by a listener for many messages. */
 final class ConsumerIT {
 
-  /** What a busy machine needs from a message to its acknowledgement, and more. */
-  private static final String ACK_TIMEOUT_MS = "6000";
+  /**
+   * A short lease for a test that polls with one consumer. The server accepts a late
+   * acknowledgement until the next poll, so such a test does not depend on its speed.
+   */
+  private static final String ACK_TIMEOUT_MS = "1000";
 
   @RegisterExtension final Kit kit = new Kit();
 
@@ -36,6 +41,20 @@ final class ConsumerIT {
     await()
         .atMost(Kit.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(bodies));
+  }
+
+  private static boolean isWaitingForMessages(Thread receiver) {
+    return Arrays.stream(receiver.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("awaitNotification"));
+  }
+
+  /** Sends a marker, and asserts that the queue has nothing else for the consumer. */
+  private void assertOnlyMarkerFollows(Consumer consumer, String queue) {
+    Kit.send(kit.producer(), queue, "marker");
+    List<Message> messages = consumer.batchReceive(Kit.SOON);
+    messages.forEach(each -> consumer.ack(each.getMessageReceipt()));
+    assertThat(Kit.texts(messages)).containsExactly("marker");
+    assertThat(consumer.batchReceive(0)).isEmpty();
   }
 
   @Test
@@ -58,13 +77,14 @@ final class ConsumerIT {
   @Test
   void receiveReturnsNullWhenTheConsumerIsStopped() throws Exception {
     Consumer consumer = kit.consumer(kit.queue());
-    CompletableFuture<Message> asked =
-        CompletableFuture.supplyAsync(() -> consumer.receive(Kit.SOON));
-    await().atMost(Kit.AWAIT_TIMEOUT).until(consumer::isBindQueue);
+    FutureTask<Message> asked = new FutureTask<>(() -> consumer.receive(Long.MAX_VALUE));
+    Thread receiver = new Thread(asked);
+    receiver.start();
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> isWaitingForMessages(receiver));
 
     consumer.stop();
 
-    assertThat(asked.get(Kit.SOON / 2, TimeUnit.MILLISECONDS)).isNull();
+    assertThat(asked.get(Kit.SOON, TimeUnit.MILLISECONDS)).isNull();
   }
 
   @Test
@@ -85,21 +105,20 @@ final class ConsumerIT {
   @Test
   void whatIsAcknowledgedNeverComesAgainAndWhatIsNotDoes() {
     String queue = kit.queue();
-    Kit.send(kit.producer(), queue, "done", "forgotten");
+    Producer producer = kit.producer();
     Consumer consumer = kit.consumer(queue, "ACK_TIMEOUT", ACK_TIMEOUT_MS);
-    for (int i = 0; i < 2; i++) {
-      Message message = consumer.receive(Kit.SOON);
-      if (Kit.text(message).equals("done")) {
-        consumer.ack(message.getMessageReceipt());
-      }
-    }
+    Kit.send(producer, queue, "done");
+    consumer.ack(consumer.receive(Kit.SOON).getMessageReceipt());
+    Kit.send(producer, queue, "forgotten");
+    assertThat(Kit.text(consumer.receive(Kit.SOON))).isEqualTo("forgotten");
 
+    // The lease of "done" began earlier, so it has expired when "forgotten" is redelivered.
     Message again = consumer.receive(Kit.SOON);
     consumer.ack(again.getMessageReceipt());
 
     assertThat(Kit.text(again)).isEqualTo("forgotten");
     assertThat(again.header().getDeliveryCount()).isEqualTo(2);
-    assertThat(consumer.receive(Kit.A_WHILE)).isNull();
+    assertOnlyMarkerFollows(consumer, queue);
   }
 
   @Test
@@ -151,14 +170,14 @@ final class ConsumerIT {
 
     awaitReceived("good1", "bad1", "bad2");
     consumer.unbindQueue(queue);
-    assertThat(Kit.drain(kit.consumer(queue))).isEmpty();
+    assertOnlyMarkerFollows(kit.consumer(queue), queue);
   }
 
   @Test
   void bindQueueWithABatchListenerAcknowledgesSomeOrAll() {
     String queue = kit.queue();
     Producer producer = kit.producer();
-    Consumer consumer = kit.accessPoint("ACK_TIMEOUT", ACK_TIMEOUT_MS).createConsumer();
+    Consumer consumer = kit.accessPoint("RETRY_DELAY", "200").createConsumer();
     consumer.bindQueue(
         queue,
         (BatchMessageListener)
@@ -171,6 +190,8 @@ final class ConsumerIT {
               }
               if (messages.get(0).header().getDeliveryCount() == 2) {
                 context.ack();
+              } else if (Kit.texts(messages).contains("later")) {
+                throw new IllegalStateException("only the unacknowledged message is retried");
               }
             });
     kit.started(consumer);
@@ -197,10 +218,10 @@ final class ConsumerIT {
     consumer.suspend();
     assertThat(consumer.isSuspended()).isTrue();
     Kit.send(producer, queue, "held back");
-    await()
-        .during(Kit.A_WHILE, TimeUnit.MILLISECONDS)
-        .atMost(Kit.AWAIT_TIMEOUT)
-        .until(received::isEmpty);
+    Consumer other = kit.consumer(queue, "ACK_TIMEOUT", ACK_TIMEOUT_MS);
+    // Another consumer of the group gets the first delivery, and leaves it unacknowledged.
+    assertThat(other.receive(Kit.SOON).header().getDeliveryCount()).isEqualTo(1);
+    assertThat(received).isEmpty();
 
     consumer.resume();
     assertThat(consumer.isSuspended()).isFalse();
