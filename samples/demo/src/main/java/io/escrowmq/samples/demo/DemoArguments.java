@@ -45,7 +45,19 @@ public final class DemoArguments {
         demoArguments.take(option, words.next());
       }
     }
+    demoArguments.checkPaths();
     return demoArguments;
+  }
+
+  private void checkPaths() throws UsageException {
+    Optional<Path> jar = serverJar();
+    if (jar.isPresent() && !Files.isRegularFile(jar.get())) {
+      throw new UsageException(
+          "--server-jar: there is no file '" + jar.get() + "'. Has the server been built?");
+    }
+    if (!Files.isExecutable(java())) {
+      throw new UsageException("--java: '" + java() + "' is not an executable program.");
+    }
   }
 
   private void take(String option, String value) throws UsageException {
@@ -95,24 +107,14 @@ public final class DemoArguments {
   }
 
   /** Returns the jar of the server to start, if one was given. */
-  public Optional<Path> serverJar() throws UsageException {
-    Optional<Path> jar = value("--server-jar").map(Path::of);
-    if (jar.isPresent() && !Files.isRegularFile(jar.get())) {
-      throw new UsageException(
-          "--server-jar: there is no file '" + jar.get() + "'. Has the server been built?");
-    }
-    return jar;
+  public Optional<Path> serverJar() {
+    return value("--server-jar").map(Path::of);
   }
 
   /** Returns the {@code java} command that was given, or else the one that runs this program. */
-  public Path java() throws UsageException {
-    Path java =
-        value("--java")
-            .map(Path::of)
-            .orElseGet(() -> Path.of(System.getProperty("java.home"), "bin", "java"));
-    if (!Files.isExecutable(java)) {
-      throw new UsageException("--java: '" + java + "' is not an executable program.");
-    }
-    return java;
+  public Path java() {
+    return value("--java")
+        .map(Path::of)
+        .orElseGet(() -> Path.of(System.getProperty("java.home"), "bin", "java"));
   }
 }

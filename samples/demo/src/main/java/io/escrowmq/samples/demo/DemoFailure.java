@@ -7,11 +7,19 @@ import org.jspecify.annotations.Nullable;
 public final class DemoFailure extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  public DemoFailure(String whatAndWhy, String whatToDo) {
-    this(whatAndWhy, whatToDo, null);
+  public DemoFailure(String problem, String remedy) {
+    this(problem, remedy, null);
   }
 
-  public DemoFailure(String whatAndWhy, String whatToDo, @Nullable Throwable cause) {
-    super(whatAndWhy + System.lineSeparator() + "What to do: " + whatToDo, cause);
+  public DemoFailure(String problem, String remedy, @Nullable Throwable cause) {
+    super(problem + System.lineSeparator() + "What to do: " + remedy, cause);
+  }
+
+  /** Returns the failure of a demo whose server did not start. */
+  public static DemoFailure ofServerStart(IllegalStateException cause) {
+    return new DemoFailure(
+        "The server failed to start: " + cause.getMessage(),
+        "Read its last log lines above; check --storage and --set, and that the Java version is 25.",
+        cause);
   }
 }

@@ -67,11 +67,7 @@ record BankEnvironment(
     try {
       return ServerProcess.startQuickly(options.serverJar(), folder.resolve("server"), settings);
     } catch (IllegalStateException e) {
-      throw new DemoFailure(
-          "The server failed to start: " + e.getMessage(),
-          "Read its last log lines above; check --storage and --set, and that the Java"
-              + " version is 25.",
-          e);
+      throw DemoFailure.ofServerStart(e);
     }
   }
 

@@ -10,7 +10,6 @@ import io.escrowmq.samples.streams.FraudAlert.Customer;
 import io.escrowmq.samples.streams.FraudAlert.Payment;
 import io.escrowmq.samples.streams.Shoppers;
 import io.escrowmq.samples.streams.sql.SqlDemo;
-import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -44,18 +43,15 @@ public final class StreamsDemo implements DemoCommand.Run {
   private static final int ALERTS_BETWEEN_KILLS = 10;
 
   private final DemoArguments demoArguments;
-  private final Path java;
-  private final Path serverJar;
+
   private final Path folder;
   private final PrintStream out;
   private volatile @Nullable StreamsEnvironment streamsEnvironment;
   private volatile boolean paying = true;
 
-  private StreamsDemo(
-      DemoArguments demoArguments, Path java, Path serverJar, Path folder, PrintStream out) {
+  private StreamsDemo(DemoArguments demoArguments, Path folder, PrintStream out) {
     this.demoArguments = demoArguments;
-    this.java = java;
-    this.serverJar = serverJar;
+
     this.folder = folder;
     this.out = out;
   }
@@ -77,18 +73,16 @@ public final class StreamsDemo implements DemoCommand.Run {
             arguments,
             words -> {
               DemoArguments demoArguments = DemoArguments.of(words, Set.of("--page"), Set.of());
-              Path java = demoArguments.java();
-              Path serverJar = demoArguments.serverJar().orElseGet(ServerProcess::jar);
+
               return new DemoCommand.Plan(
                   demoArguments.has("--keep"),
-                  folder -> new StreamsDemo(demoArguments, java, serverJar, folder, out));
+                  folder -> new StreamsDemo(demoArguments, folder, out));
             });
   }
 
   @Override
   public boolean run() throws IOException, InterruptedException {
-    StreamsEnvironment environment =
-        new StreamsEnvironment(java, serverJar, demoArguments.settings(), folder);
+    StreamsEnvironment environment = new StreamsEnvironment(demoArguments, folder);
     streamsEnvironment = environment;
     try (EscrowClient client = EscrowClient.at(environment.server.nameServer()).start();
         AlertPage page = new AlertPage(client)) {

@@ -1,6 +1,7 @@
 package io.escrowmq.samples.streams.demo;
 
 import io.escrowmq.samples.demo.ConditionPoller;
+import io.escrowmq.samples.demo.DemoArguments;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.DemoProcess;
 import io.escrowmq.samples.streams.FraudAlert;
@@ -24,17 +25,15 @@ final class StreamsEnvironment implements AutoCloseable {
   private boolean closed;
 
   /** Starts the server. */
-  StreamsEnvironment(Path java, Path serverJar, List<String> settings, Path folder) {
-    this.java = java;
+  StreamsEnvironment(DemoArguments arguments, Path folder) {
+    this.java = arguments.java();
     this.folder = folder;
+    Path serverJar = arguments.serverJar().orElseGet(ServerProcess::jar);
     try {
-      this.server = ServerProcess.startQuickly(serverJar, folder.resolve("server"), settings);
+      this.server =
+          ServerProcess.startQuickly(serverJar, folder.resolve("server"), arguments.settings());
     } catch (IllegalStateException e) {
-      throw new DemoFailure(
-          "The server failed to start: " + e.getMessage(),
-          "Read its last log lines above; check --storage and --set, and that the Java"
-              + " version is 25.",
-          e);
+      throw DemoFailure.ofServerStart(e);
     }
   }
 

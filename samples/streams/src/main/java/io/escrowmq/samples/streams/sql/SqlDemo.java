@@ -31,14 +31,14 @@ public final class SqlDemo implements DemoCommand.Run {
       """;
 
   private final DemoArguments arguments;
-  private final Path serverJar;
+
   private final Path folder;
   private final PrintStream out;
   private final AtomicReference<@Nullable ServerProcess> running = new AtomicReference<>();
 
-  private SqlDemo(DemoArguments arguments, Path serverJar, Path folder, PrintStream out) {
+  private SqlDemo(DemoArguments arguments, Path folder, PrintStream out) {
     this.arguments = arguments;
-    this.serverJar = serverJar;
+
     this.folder = folder;
     this.out = out;
   }
@@ -51,10 +51,9 @@ public final class SqlDemo implements DemoCommand.Run {
             given -> {
               DemoArguments arguments =
                   DemoArguments.of(given, Set.of("--sql", "--page"), Set.of());
-              Path serverJar = arguments.serverJar().orElseGet(ServerProcess::jar);
+
               return new DemoCommand.Plan(
-                  arguments.has("--keep"),
-                  folder -> new SqlDemo(arguments, serverJar, folder, out));
+                  arguments.has("--keep"), folder -> new SqlDemo(arguments, folder, out));
             });
   }
 
@@ -63,6 +62,7 @@ public final class SqlDemo implements DemoCommand.Run {
     try (DemoDestinations destinations = new DemoDestinations(folder)) {
       List<String> settings = new ArrayList<>(arguments.settings());
       settings.add(destinations.setting());
+      Path serverJar = arguments.serverJar().orElseGet(ServerProcess::jar);
       ServerProcess server =
           ServerProcess.startQuickly(serverJar, folder.resolve("server"), settings);
       running.set(server);

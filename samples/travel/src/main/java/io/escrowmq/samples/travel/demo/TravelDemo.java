@@ -7,7 +7,6 @@ import io.escrowmq.samples.travel.agency.Agency;
 import io.escrowmq.samples.travel.airline.Airline;
 import io.escrowmq.samples.travel.hotel.Hotel;
 import io.escrowmq.samples.travel.payments.Payments;
-import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -39,17 +38,14 @@ public final class TravelDemo implements DemoCommand.Run {
   private static final int TRIPS_BETWEEN_KILLS = 15;
 
   private final DemoArguments demoArguments;
-  private final Path java;
-  private final Path serverJar;
+
   private final Path folder;
   private final PrintStream out;
   private volatile @Nullable TravelEnvironment travelEnvironment;
 
-  private TravelDemo(
-      DemoArguments demoArguments, Path java, Path serverJar, Path folder, PrintStream out) {
+  private TravelDemo(DemoArguments demoArguments, Path folder, PrintStream out) {
     this.demoArguments = demoArguments;
-    this.java = java;
-    this.serverJar = serverJar;
+
     this.folder = folder;
     this.out = out;
   }
@@ -66,18 +62,16 @@ public final class TravelDemo implements DemoCommand.Run {
             arguments,
             words -> {
               DemoArguments demoArguments = DemoArguments.of(words, Set.of("--page"), Set.of());
-              Path java = demoArguments.java();
-              Path serverJar = demoArguments.serverJar().orElseGet(ServerProcess::jar);
+
               return new DemoCommand.Plan(
                   demoArguments.has("--keep"),
-                  folder -> new TravelDemo(demoArguments, java, serverJar, folder, out));
+                  folder -> new TravelDemo(demoArguments, folder, out));
             });
   }
 
   @Override
   public boolean run() throws IOException, SQLException, InterruptedException {
-    TravelEnvironment environment =
-        new TravelEnvironment(java, serverJar, demoArguments.settings(), folder);
+    TravelEnvironment environment = new TravelEnvironment(demoArguments, folder);
     travelEnvironment = environment;
     out.println("Watch the sagas at " + environment.server.http() + "/console/#/sagas");
     environment.open(List.of(Airline.class, Hotel.class, Payments.class, Agency.class));

@@ -1,5 +1,6 @@
 package io.escrowmq.samples.travel.demo;
 
+import io.escrowmq.samples.demo.DemoArguments;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.DemoProcess;
 import io.escrowmq.samples.demo.H2Server;
@@ -31,12 +32,12 @@ final class TravelEnvironment implements AutoCloseable {
   private boolean closed;
 
   /** Starts the databases and the server. */
-  TravelEnvironment(Path java, Path serverJar, List<String> settings, Path folder)
-      throws SQLException {
-    this.java = java;
+  TravelEnvironment(DemoArguments arguments, Path folder) throws SQLException {
+    this.java = arguments.java();
     this.folder = folder;
+    Path serverJar = arguments.serverJar().orElseGet(ServerProcess::jar);
     this.databases = H2Server.start(folder);
-    List<String> all = new ArrayList<>(settings);
+    List<String> all = new ArrayList<>(arguments.settings());
     // The first check-back comes after 2 s instead of 6, to keep the demo short.
     all.add("--escrowmq.transactions.check-first=2s");
     all.add("--escrowmq.transactions.check-interval=3s");
@@ -44,11 +45,7 @@ final class TravelEnvironment implements AutoCloseable {
       this.server = ServerProcess.startQuickly(serverJar, folder.resolve("server"), all);
     } catch (IllegalStateException e) {
       databases.close();
-      throw new DemoFailure(
-          "The server failed to start: " + e.getMessage(),
-          "Read its last log lines above; check --storage and --set, and that the Java"
-              + " version is 25.",
-          e);
+      throw DemoFailure.ofServerStart(e);
     }
   }
 
