@@ -160,7 +160,7 @@ final class ProducerTransport implements TransactionTransport {
         RemotingCommand response =
             invokeOnce(address, command(code, fields, body), attemptTimeoutMs(beginNanos));
         if (response.getCode() == TransactionCodes.SUCCESS) {
-          updateCache(broker, code, response);
+          recordCapabilities(broker, code, response);
           return response;
         }
         lastError = response.getCode() + ": " + response.getRemark();
@@ -210,7 +210,7 @@ final class ProducerTransport implements TransactionTransport {
         : new EscrowException(kind, text);
   }
 
-  private void updateCache(String broker, int code, RemotingCommand response) {
+  private void recordCapabilities(String broker, int code, RemotingCommand response) {
     boolean hasCapabilities =
         code == TransactionCodes.OPEN_TRANSACTION || code == TransactionCodes.VIEW_TRANSACTION;
     if (hasCapabilities
@@ -276,9 +276,7 @@ final class ProducerTransport implements TransactionTransport {
           request.bytes(),
           !(e.getCause() instanceof RemotingConnectException));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new EscrowException(
-          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for a response", e);
+      throw interrupted(e);
     }
   }
 
@@ -340,7 +338,7 @@ final class ProducerTransport implements TransactionTransport {
     }
     Map<String, String> fields = Map.of("producerGroup", producer.getProducerGroup());
     try {
-      updateCache(
+      recordCapabilities(
           broker,
           TransactionCodes.VIEW_TRANSACTION,
           remoting()
@@ -374,10 +372,14 @@ final class ProducerTransport implements TransactionTransport {
     try {
       return remoting().invokeSync(address, request, limitMs);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new EscrowException(
-          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for a response", e);
+      throw interrupted(e);
     }
+  }
+
+  private static EscrowException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new EscrowException(
+        EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for a response", cause);
   }
 
   private static RemotingCommand command(

@@ -112,10 +112,8 @@ final class AckBatcher {
     OutboundRequest request =
         receipt.change(
             listening.consumerGroupSpec().name(), topic, channel.name(), invisible.toMillis());
-    RetryingRequest.FixedOperation fixedOperation =
-        new RetryingRequest.FixedOperation(
-            channel, request, "changing a lease", Set.of(ProtocolCodes.NO_MESSAGE), () -> true);
-    return RetryingRequest.begin(clientContext.transport(), fixedOperation)
+    return clientContext
+        .send(channel, request, "changing a lease", Set.of(ProtocolCodes.NO_MESSAGE))
         .thenApply(response ->
             response.code() == ProtocolCodes.SUCCESS
                 ? Optional.of(receipt.changedBy(response, clientContext.clock().nanos()))

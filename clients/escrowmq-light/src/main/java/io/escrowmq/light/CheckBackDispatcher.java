@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
@@ -35,7 +36,7 @@ final class CheckBackDispatcher {
           1,
           TimeUnit.MINUTES,
           new LinkedBlockingQueue<>(MAX_QUEUED_CHECKS),
-          ClientTransport.daemonThreadFactory("check-back"),
+          DaemonThreads.factory("check-back"),
           (request, pool) -> log.debug("Dropped a check-back; the broker will repeat it"));
 
   /** Resolves the transaction outcomes of one producer group. May block. */

@@ -30,11 +30,33 @@ record ClientContext(
     return transport.clock();
   }
 
+  BrokerRegistry brokerRegistry() {
+    return topicRouteCache.brokerRegistry();
+  }
+
   /** Sends a request with retries. Does not block. */
   CompletableFuture<InboundFrame> send(
       ServerChannel broker, OutboundRequest request, String description) {
+    return send(broker, request, description, Set.of());
+  }
+
+  /** Sends a request for which further response codes count as success. */
+  CompletableFuture<InboundFrame> send(
+      ServerChannel broker,
+      OutboundRequest request,
+      String description,
+      Set<Integer> acceptedCodes) {
     return RetryingRequest.begin(
-        transport, new RetryingRequest.FixedOperation(broker, request, description));
+        transport,
+        new RetryingRequest.FixedOperation(
+            broker, request, description, acceptedCodes, () -> true));
+  }
+
+  /**
+   * Sends a heartbeat, which connects to the broker and registers this client's producer groups.
+   */
+  CompletableFuture<InboundFrame> sendHeartbeat(ServerChannel broker) {
+    return send(broker, brokerRegistry().handshakeRequest(), "sending a heartbeat");
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.RequestAttempt;
@@ -92,9 +93,7 @@ final class ClientTcpConnection {
    * @param addressNumber selects one of the addresses of the server's name
    */
   void start(int addressNumber) {
-    ClientTransport.daemonThreadFactory("reader-" + serverEndpoint)
-        .newThread(() -> run(addressNumber))
-        .start();
+    DaemonThreads.start("reader-" + serverEndpoint, () -> run(addressNumber));
   }
 
   private void run(int addressNumber) {

@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.RequestSigner;
 import io.escrowmq.light.internal.ServerEndpoint;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -40,11 +40,11 @@ final class ClientTransport {
   private final ClientEvents events;
   private final ClientClock clock;
   private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(1, daemonThreadFactory("timer"));
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("timer"));
 
   /** At most one thread per connection; a thread exits after one idle minute. */
   private final ExecutorService writers =
-      Executors.newCachedThreadPool(daemonThreadFactory("writer"));
+      Executors.newCachedThreadPool(DaemonThreads.factory("writer"));
 
   ClientTransport(
       @Nullable SSLContext tls,
@@ -58,14 +58,6 @@ final class ClientTransport {
     this.events = events;
     this.clock = clock;
     timer.setRemoveOnCancelPolicy(true);
-  }
-
-  static ThreadFactory daemonThreadFactory(String purpose) {
-    return task -> {
-      Thread thread = new Thread(task, "escrowmq-" + purpose);
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /**

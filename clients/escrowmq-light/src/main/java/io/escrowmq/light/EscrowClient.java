@@ -159,11 +159,8 @@ public final class EscrowClient implements AutoCloseable {
   void registerCheckBack(String group, CheckBackDispatcher.OutcomeResolver checkBack) {
     requireUsable();
     checkBackDispatcher.add(PropertyCodec.checked("the producer group", group), checkBack);
-    clientContext.topicRouteCache().brokerRegistry().addProducerGroup(group);
-    clientContext
-        .topicRouteCache()
-        .brokerRegistry()
-        .keepAllConnected(ProtocolCodes.TRANSACTION_TOPIC);
+    clientContext.brokerRegistry().addProducerGroup(group);
+    clientContext.brokerRegistry().keepAllConnected(ProtocolCodes.TRANSACTION_TOPIC);
   }
 
   ClientContext clientContext() {

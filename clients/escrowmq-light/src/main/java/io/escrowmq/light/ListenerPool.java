@@ -329,10 +329,7 @@ final class ListenerPool {
       InFlightMessage inFlightMessage, OutboundRequest request, Set<Integer> acceptedCodes) {
     String description = "sending back message " + inFlightMessage.message().stored().id();
     return ClientFutures.await(
-        RetryingRequest.begin(
-            clientContext.transport(),
-            new RetryingRequest.FixedOperation(
-                inFlightMessage.broker(), request, description, acceptedCodes, () -> true)),
+        clientContext.send(inFlightMessage.broker(), request, description, acceptedCodes),
         () -> description);
   }
 

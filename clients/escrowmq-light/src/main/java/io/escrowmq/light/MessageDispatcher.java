@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.CallbackPool;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
@@ -59,7 +60,7 @@ final class MessageDispatcher {
     this.roundRobin = new AtomicInteger(transport.clock().random().nextInt());
     this.callbacks =
         new CallbackPool(
-            ClientTransport.daemonThreadFactory("callback"),
+            DaemonThreads.factory("callback"),
             check -> clientContext.schedule(CallbackPool.CHECK_INTERVAL_MS, check));
   }
 

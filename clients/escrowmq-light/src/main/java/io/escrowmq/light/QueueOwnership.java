@@ -77,7 +77,7 @@ final class QueueOwnership {
     this.queue = queue;
     this.committedNanos = clientContext.clock().nanos();
     this.lockedNanos = committedNanos - LOCK_VALIDITY_NANOS;
-    this.broker = clientContext.topicRouteCache().brokerRegistry().named(queue.broker());
+    this.broker = clientContext.brokerRegistry().named(queue.broker());
     this.lockOwner = listening.isOrdered() && !isBroadcast() ? owner : "";
   }
 

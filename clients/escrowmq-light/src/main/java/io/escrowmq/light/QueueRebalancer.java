@@ -338,7 +338,7 @@ final class QueueRebalancer {
         .map(QueueName::broker)
         .distinct()
         .sorted()
-        .map(clientContext.topicRouteCache().brokerRegistry()::named)
+        .map(clientContext.brokerRegistry()::named)
         .toList();
   }
 }

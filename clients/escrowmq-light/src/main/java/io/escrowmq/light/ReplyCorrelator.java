@@ -124,18 +124,15 @@ final class ReplyCorrelator {
     CompletableFuture<PublishedRoute> all =
         any.get()
             .thenCompose(route -> {
-              topicRouteCache
-                  .brokerRegistry()
-                  .keepAllConnected(route.cluster() + ProtocolCodes.REPLY_TOPIC);
-              return topicRouteCache.of(route.cluster() + ProtocolCodes.REPLY_TOPIC);
+              String replyTopic = route.cluster() + ProtocolCodes.REPLY_TOPIC;
+              clientContext.brokerRegistry().keepAllConnected(replyTopic);
+              return topicRouteCache.of(replyTopic);
             });
     if (ClientFutures.awaitCompletion(all, deadline - clientContext.clock().nanos())
         && !all.isCompletedExceptionally()) {
       CompletableFuture<?>[] handshakes =
           all.join().writableBrokers().stream()
-              .map(broker ->
-                  clientContext.send(
-                      broker, topicRouteCache.brokerRegistry().handshakeRequest(), "greeting"))
+              .map(clientContext::sendHeartbeat)
               .toArray(CompletableFuture<?>[]::new);
       long leftNanos = deadline - clientContext.clock().nanos();
       ClientFutures.awaitCompletion(
@@ -192,13 +189,9 @@ final class ReplyCorrelator {
     String description = "replying to message " + requestMessage.id();
     // Apache RocketMQ responds with code 1 if the requester is gone.
     Set<Integer> gone = Set.of(ProtocolCodes.NOT_ONLINE, ProtocolCodes.SYSTEM_ERROR);
-    RetryingRequest.FixedOperation fixedOperation =
-        new RetryingRequest.FixedOperation(
-            requestMessage.origin().broker(), request, description, gone, () -> true);
-    return ClientFutures.await(
-                RetryingRequest.begin(clientContext.transport(), fixedOperation), () -> description)
-            .code()
-        == ProtocolCodes.SUCCESS;
+    CompletableFuture<InboundFrame> response =
+        clientContext.send(requestMessage.origin().broker(), request, description, gone);
+    return ClientFutures.await(response, () -> description).code() == ProtocolCodes.SUCCESS;
   }
 
   void close() {

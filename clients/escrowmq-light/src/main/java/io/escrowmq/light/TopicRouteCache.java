@@ -216,10 +216,12 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   /**
    * Sends a request to any name server, retrying until the client's timeout.
    *
-   * @param other an additional response code that counts as success
+   * @param acceptedCode an additional response code that counts as success
    */
-  CompletableFuture<InboundFrame> query(OutboundRequest request, String description, int other) {
-    return RetryingRequest.begin(transport, new NameServerQuery(request, description, other));
+  CompletableFuture<InboundFrame> query(
+      OutboundRequest request, String description, int acceptedCode) {
+    return RetryingRequest.begin(
+        transport, new NameServerQuery(request, description, acceptedCode));
   }
 
   /** Returns the connection failure if no name server is reachable. */
@@ -241,12 +243,12 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
 
   private final class NameServerQuery implements RetryingRequest.Operation {
     private final OutboundRequest outboundRequest;
-    private final String what;
+    private final String description;
     private final int acceptedCode;
 
     NameServerQuery(OutboundRequest request, String description, int acceptedCode) {
       this.outboundRequest = request;
-      this.what = description;
+      this.description = description;
       this.acceptedCode = acceptedCode;
     }
 
@@ -269,7 +271,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
 
     @Override
     public String description() {
-      return what;
+      return description;
     }
 
     @Override

@@ -233,11 +233,7 @@ public final class Wire {
             .thenCompose(all ->
                 ClientFutures.allCompleted(
                     all.brokerQueues().stream()
-                        .map(it ->
-                            clientContext.send(
-                                it.broker(),
-                                topicRouteCache.brokerRegistry().handshakeRequest(),
-                                "greeting"))
+                        .map(it -> clientContext.sendHeartbeat(it.broker()))
                         .toList()));
     for (int poll = 0; poll < MAX_PREPARE_POLLS && topicRouteCache.outage().isEmpty(); poll++) {
       if (ClientFutures.awaitCompletion(handshakes, POLL_INTERVAL_NANOS)) {
@@ -353,7 +349,7 @@ public final class Wire {
 
   /** Returns the address of a broker that has appeared in a route. */
   public ServerEndpoint address(String broker) {
-    return clientContext.topicRouteCache().brokerRegistry().named(broker).serverEndpoint();
+    return clientContext.brokerRegistry().named(broker).serverEndpoint();
   }
 
   /**
@@ -366,7 +362,7 @@ public final class Wire {
       String broker, OutboundRequest request, String description, Set<Integer> acceptedCodes) {
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
-            clientContext.topicRouteCache().brokerRegistry().named(broker),
+            clientContext.brokerRegistry().named(broker),
             request,
             description,
             acceptedCodes,
@@ -383,7 +379,7 @@ public final class Wire {
   /** Like {@link #ask}, for an idempotent request that accepts only the success code. */
   public CompletableFuture<InboundFrame> askRepeatable(
       String broker, OutboundRequest request, String description) {
-    ServerChannel serverChannel = clientContext.topicRouteCache().brokerRegistry().named(broker);
+    ServerChannel serverChannel = clientContext.brokerRegistry().named(broker);
     return begin(
         new RetryingRequest.FixedOperation(
             serverChannel, request, description, Set.of(), () -> true, true));

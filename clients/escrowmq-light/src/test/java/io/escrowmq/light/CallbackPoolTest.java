@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.internal.CallbackPool;
+import io.escrowmq.light.internal.DaemonThreads;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,7 +22,7 @@ final class CallbackPoolTest {
 
   private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
   private final CallbackPool pool =
-      new CallbackPool(ClientTransport.daemonThreadFactory("callback"), checks::add);
+      new CallbackPool(DaemonThreads.factory("callback"), checks::add);
 
   @Test
   void callbacksMayWaitForTheFuturesOfLaterResponses() throws InterruptedException {

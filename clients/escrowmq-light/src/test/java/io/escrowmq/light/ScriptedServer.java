@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.BufferedInputStream;
@@ -85,7 +86,7 @@ final class ScriptedServer implements AutoCloseable {
 
   ScriptedServer() throws IOException {
     port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    ClientTransport.daemonThreadFactory("scripted").newThread(this::accept).start();
+    DaemonThreads.factory("scripted").newThread(this::accept).start();
   }
 
   String address() {
@@ -158,7 +159,7 @@ final class ScriptedServer implements AutoCloseable {
               throw new UncheckedIOException(e);
             }
           };
-      ClientTransport.daemonThreadFactory("scripted").newThread(reader).start();
+      DaemonThreads.factory("scripted").newThread(reader).start();
     });
   }
 

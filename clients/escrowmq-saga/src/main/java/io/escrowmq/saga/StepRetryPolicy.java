@@ -1,5 +1,6 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.light.internal.CauseChain;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,6 @@ public final class StepRetryPolicy {
       new StepRetryPolicy(Integer.MAX_VALUE, List.of(), null, List.of());
 
   private static final Duration MAX_DURATION = Duration.ofDays(1);
-
-  /**
-   * The maximum number of an exception's causes that are examined, because causes may form a cycle.
-   */
-  private static final int MAX_CAUSES = 100;
 
   private final int maxAttempts;
   private final List<Duration> backOffs;
@@ -119,7 +115,7 @@ public final class StepRetryPolicy {
    * refusal; otherwise empty.
    */
   Optional<String> refusalIn(Throwable failure) {
-    return causesOf(failure).stream()
+    return CauseChain.of(failure)
         .filter(cause ->
             cause instanceof StepRefused
                 || refusals.stream().anyMatch(type -> type.isInstance(cause)))
@@ -142,20 +138,9 @@ public final class StepRetryPolicy {
 
   /** Describes a failure for operators, including its root cause. */
   static String describe(Throwable failure) {
-    List<Throwable> causes = causesOf(failure);
-    Throwable root = causes.get(causes.size() - 1);
+    Throwable root = CauseChain.of(failure).reduce(failure, (outer, cause) -> cause);
     String text = failure.toString();
     boolean shown = text.contains(root.getMessage() == null ? root.toString() : root.getMessage());
     return shown ? text : text + "; caused by " + root;
-  }
-
-  private static List<Throwable> causesOf(Throwable failure) {
-    List<Throwable> causes = new ArrayList<>();
-    for (Throwable cause = failure;
-        cause != null && causes.size() < MAX_CAUSES;
-        cause = cause.getCause()) {
-      causes.add(cause);
-    }
-    return causes;
   }
 }

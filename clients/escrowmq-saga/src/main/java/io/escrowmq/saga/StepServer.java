@@ -6,6 +6,7 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -126,8 +127,7 @@ final class StepServer {
   }
 
   private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "escrowmq-step-timeout");
-    thread.setDaemon(true);
+    Thread thread = DaemonThreads.factory("step-timeout").newThread(task);
     thread.setUncaughtExceptionHandler(
         (failed, e) -> log.warn("A timeout is reported only when its attempt returns", e));
     return thread;

@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.Transaction;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DaemonThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

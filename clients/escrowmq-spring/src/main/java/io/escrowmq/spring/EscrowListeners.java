@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;

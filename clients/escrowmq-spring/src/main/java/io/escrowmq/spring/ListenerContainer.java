@@ -3,6 +3,8 @@ package io.escrowmq.spring;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.time.Duration;
 import java.util.Optional;

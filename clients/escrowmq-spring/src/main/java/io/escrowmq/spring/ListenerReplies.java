@@ -4,6 +4,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import java.sql.SQLException;
 import java.time.Instant;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Duration;

@@ -114,19 +114,17 @@ record MessageObservations(ObservationRegistry registry) {
     if (registry.isNoop()) {
       return working.call();
     }
+    return observation("receive", message.topic(), group, receiverContext(message))
+        .<@Nullable Object, Exception>observeChecked(working::call);
+  }
+
+  /** Returns the context that continues the trace of a received message. */
+  static ReceiverContext<IncomingMessage> receiverContext(IncomingMessage message) {
     ReceiverContext<IncomingMessage> context =
         new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null), Kind.CONSUMER);
     context.setCarrier(message);
     context.setRemoteServiceName(SYSTEM);
-    Observation observation = observation("receive", message.topic(), group, context).start();
-    try (Observation.Scope scope = observation.openScope()) {
-      return working.call();
-    } catch (Exception e) {
-      observation.error(e);
-      throw e;
-    } finally {
-      observation.stop();
-    }
+    return context;
   }
 
   private Observation observation(

@@ -3,8 +3,6 @@ package io.escrowmq.spring;
 import io.escrowmq.saga.StepInterceptor;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.Kind;
-import io.micrometer.observation.transport.ReceiverContext;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -26,15 +24,10 @@ record ObservingStepInterceptor(ObservationRegistry registry, List<ReceiveInterc
       proceed(0, message, next::call);
       return;
     }
-    Observation observation = observation(command, message).start();
-    try (Observation.Scope scope = observation.openScope()) {
+    Observation observation = observation(command, message);
+    observation.observeChecked(() -> {
       proceed(0, message, () -> callAndRecord(next, observation));
-    } catch (Exception | Error e) { // any exception of the application
-      observation.error(e);
-      throw e;
-    } finally {
-      observation.stop();
-    }
+    });
   }
 
   private static Result callAndRecord(Callable<Result> next, Observation observation)
@@ -56,11 +49,9 @@ record ObservingStepInterceptor(ObservationRegistry registry, List<ReceiveInterc
   }
 
   private Observation observation(Command command, IncomingMessage message) {
-    ReceiverContext<IncomingMessage> context =
-        new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null), Kind.CONSUMER);
-    context.setCarrier(message);
-    context.setRemoteServiceName("escrowmq");
-    return Observation.createNotStarted("escrowmq.step", () -> context, registry)
+
+    return Observation.createNotStarted(
+            "escrowmq.step", () -> MessageObservations.receiverContext(message), registry)
         .contextualName(command.step() + " " + command.action())
         .lowCardinalityKeyValue("saga", command.saga())
         .lowCardinalityKeyValue("step", command.step())

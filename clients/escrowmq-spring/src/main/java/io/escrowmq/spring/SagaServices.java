@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;

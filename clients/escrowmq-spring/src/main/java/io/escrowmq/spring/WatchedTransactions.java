@@ -56,7 +56,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
     /** Records the resources that belong to an outer transaction of another manager. */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-      if (begins(transaction)) {
+      if (transaction.isNewTransaction()) {
         Set<Object> outer = bound();
         outer.removeIf(one -> !isTaken(one));
         if (!outer.isEmpty()) {
@@ -67,7 +67,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-      if (!begins(transaction)) {
+      if (!transaction.isNewTransaction()) {
         return;
       }
       Object outer = TransactionSynchronizationManager.unbindResourceIfPossible(this);
@@ -97,11 +97,6 @@ public final class WatchedTransactions implements BeanPostProcessor {
       Set<Object> bound = Collections.newSetFromMap(new IdentityHashMap<>());
       bound.addAll(TransactionSynchronizationManager.getResourceMap().values());
       return bound;
-    }
-
-    /** Returns false for savepoints. */
-    private static boolean begins(TransactionExecution transaction) {
-      return transaction.isNewTransaction();
     }
 
     private static boolean isTaken(Object resource) {

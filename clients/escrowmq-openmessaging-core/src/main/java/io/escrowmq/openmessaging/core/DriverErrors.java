@@ -2,6 +2,7 @@ package io.escrowmq.openmessaging.core;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -34,13 +35,11 @@ final class DriverErrors {
    * @param failureText the start of the error message, such as "the message to orders was not sent"
    */
   static DriverException of(String failureText, Throwable failure) {
-    ClientException reported = null;
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof DriverException known) {
-        return known;
-      }
-      reported = reported == null && each instanceof ClientException first ? first : reported;
+    DriverException known = CauseChain.find(failure, DriverException.class).orElse(null);
+    if (known != null) {
+      return known;
     }
+    ClientException reported = CauseChain.find(failure, ClientException.class).orElse(null);
     if (reported == null) { // rejected locally by the client
       return new DriverException(
           DriverErrorCode.BAD_REQUEST, failureText + ": " + failure.getMessage(), failure);

@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.openmessaging.api.exception.OMSDestinationException;
 import io.openmessaging.api.exception.OMSMessageFormatException;
@@ -35,12 +36,10 @@ final class PubSubExceptions {
 
   /** Converts the failure of a future. */
   static OMSRuntimeException ofFailure(@Nullable Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof DriverException known) {
-        return of(known);
-      }
-    }
-    return new OMSRuntimeException("the message was not confirmed as stored", failure);
+    return CauseChain.find(failure, DriverException.class)
+        .map(PubSubExceptions::of)
+        .orElseGet(
+            () -> new OMSRuntimeException("the message was not confirmed as stored", failure));
   }
 
   static OMSRuntimeException of(DriverException e) {

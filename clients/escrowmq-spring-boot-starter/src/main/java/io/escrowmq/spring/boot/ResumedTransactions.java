@@ -1,5 +1,6 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import java.util.Arrays;
@@ -44,12 +45,7 @@ public final class ResumedTransactions {
   void connect(ConfigurableApplicationContext application) {
     boolean tested = application.getEnvironment().containsProperty(TEST);
     if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
-      outbox.ifAvailable(available -> {
-        Thread thread = new Thread(available::connect, "escrowmq-connect");
-        thread.setDaemon(true);
-        thread.start();
-        connecting = thread;
-      });
+      outbox.ifAvailable(it -> connecting = DaemonThreads.start("connect", it::connect));
     }
   }
 

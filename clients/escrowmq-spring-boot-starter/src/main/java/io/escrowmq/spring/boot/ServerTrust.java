@@ -1,5 +1,6 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
@@ -49,18 +50,15 @@ final class ServerTrust {
     if (!address.tls()) {
       return;
     }
-    Thread thread =
-        new Thread(
-            () -> {
-              ServerCertificates.outdated()
-                  .forEach(
-                      expired -> log.warn("Server certificates may soon be rejected: {}", expired));
-              ServerCertificates.refusal(address)
-                  .ifPresent(reason -> log.warn("No connection to a server: {}", reason));
-            },
-            "escrowmq-certificates");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.start(
+        "certificates",
+        () -> {
+          ServerCertificates.outdated()
+              .forEach(
+                  expired -> log.warn("Server certificates may soon be rejected: {}", expired));
+          ServerCertificates.refusal(address)
+              .ifPresent(reason -> log.warn("No connection to a server: {}", reason));
+        });
   }
 
   /** Call before the first connection. */

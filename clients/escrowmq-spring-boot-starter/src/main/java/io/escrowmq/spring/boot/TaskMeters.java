@@ -1,5 +1,6 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.streams.Task;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -58,11 +59,7 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
   private final EscrowStreams streams;
   private final List<RegisteredGauge> registeredGauge = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "escrowmq-streams-meters");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("streams-meters"));
   private volatile Map<Tags, Task> tasks = Map.of();
 
   private record GaugeDefinition(
