@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import java.util.function.Function;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -20,29 +21,25 @@ record MessageObservations(ObservationRegistry registry) {
 
   private static final String SYSTEM = "escrowmq";
 
-  /** Sends a message that carries the trace context. */
-  @FunctionalInterface
-  interface Sending<T> {
-    T send(MessageDraft message);
-  }
+  
 
   /**
    * Observes a send.
    *
    * @param group identifies the application
    */
-  <T> T sending(MessageDraft message, String group, Sending<T> sending) {
+  <T> T sending(MessageDraft message, String group, Function<MessageDraft, T> sending) {
     if (registry.isNoop()) {
-      return sending.send(message);
+      return sending.apply(message);
     }
     return observe(message, group, sending, (result, observation) -> observation.stop());
   }
 
   /** Observes a send until its result is complete. */
   <T> CompletableFuture<T> sendingAsync(
-      MessageDraft message, String group, Sending<CompletableFuture<T>> sending) {
+      MessageDraft message, String group, Function<MessageDraft, CompletableFuture<T>> sending) {
     if (registry.isNoop()) {
-      return sending.send(message);
+      return sending.apply(message);
     }
     CompletableFuture<T> observed = new CompletableFuture<>();
     CompletableFuture<?> unused =
@@ -80,7 +77,7 @@ record MessageObservations(ObservationRegistry registry) {
    * @param stop stops the observation if the send returns
    */
   private <T> T observe(
-      MessageDraft message, String group, Sending<T> sending, BiConsumer<T, Observation> stop) {
+      MessageDraft message, String group, Function<MessageDraft, T> sending, BiConsumer<T, Observation> stop) {
     Map<String, String> headers = new LinkedHashMap<>(message.headers());
     SenderContext<Map<String, String>> context =
         new SenderContext<>(
@@ -95,7 +92,7 @@ record MessageObservations(ObservationRegistry registry) {
     Observation observation = observation("send", message.topic(), group, context).start();
     T result;
     try (Observation.Scope scope = observation.openScope()) {
-      result = sending.send(message.withHeaders(headers));
+      result = sending.apply(message.withHeaders(headers));
     } catch (RuntimeException | Error e) {
       observation.error(e).stop();
       throw e;

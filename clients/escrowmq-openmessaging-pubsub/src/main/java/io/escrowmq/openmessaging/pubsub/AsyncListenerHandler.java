@@ -1,5 +1,8 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.openmessaging.api.AsyncConsumeContext;
+import io.openmessaging.api.Action;
 import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
 import java.util.List;
@@ -24,11 +27,11 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
 
   private final String topic;
   private final int ackTimeoutMs;
-  private final BiConsumer<FetchedMessage, AsyncCommitContext> listener;
+  private final BiConsumer<FetchedMessage, AsyncConsumeContext> listener;
   private final UncommittedLimiter uncommitted = new UncommittedLimiter(MAX_UNCOMMITTED);
 
   AsyncListenerHandler(
-      String topic, int ackTimeoutMs, BiConsumer<FetchedMessage, AsyncCommitContext> listener) {
+      String topic, int ackTimeoutMs, BiConsumer<FetchedMessage, AsyncConsumeContext> listener) {
     this.topic = topic;
     this.ackTimeoutMs = ackTimeoutMs;
     this.listener = listener;
@@ -49,8 +52,10 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
       Thread.currentThread().interrupt();
       return;
     }
-    listener.accept(delivery.message(), new AsyncCommitContext(delivery, uncommitted));
-  }
+    listener.accept(delivery.message(), contextOf(delivery)); }
+
+/** Returns the context through which the listener reports its result. Only the first result counts. */
+private AsyncConsumeContext contextOf(LeasedDelivery delivery) { AtomicBoolean done = new AtomicBoolean(); return new AsyncConsumeContext() { @Override public void commit(Action action) { if (done.compareAndSet(false, true)) { uncommitted.release(delivery); PubSubExceptions.run(() -> ListenerConsumerBase.settle(List.of(delivery), action)); } } }; }
 
   @Override
   public void awaitSettled() {

@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.openmessaging.api.AsyncConsumeContext;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.openmessaging.api.Action;
@@ -96,7 +97,7 @@ final class EscrowConsumer extends ListenerConsumerBase implements Consumer {
   private void listenAsync(
       String topic,
       @Nullable MessageSelector selector,
-      BiConsumer<FetchedMessage, AsyncCommitContext> listener) {
+      BiConsumer<FetchedMessage, AsyncConsumeContext> listener) {
     listen(topic, selector, new AsyncListenerHandler(topic, settings().ackTimeoutMs(), listener));
   }
 }

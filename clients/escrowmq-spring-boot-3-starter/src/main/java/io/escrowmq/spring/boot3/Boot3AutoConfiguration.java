@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot3;
 
+import org.springframework.boot.actuate.health.Health;
+import io.escrowmq.spring.boot.ServerHealth;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
@@ -74,7 +76,7 @@ public class Boot3AutoConfiguration {
         ObjectProvider<EscrowListeners> listeners,
         ObjectProvider<SagaServices> sagas,
         ObjectProvider<EscrowStreams> streams) {
-      return new Boot3HealthIndicator(address, listeners, sagas, streams);
+      return () -> { ServerHealth found = ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable(), streams.getIfAvailable()); return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build(); };
     }
   }
 }
