@@ -98,7 +98,7 @@ public final class EscrowTransactions implements AutoCloseable {
   /** Configures and starts an {@link EscrowTransactions} instance. Not thread-safe. */
   public static final class Builder {
 
-    /** The minimum number of name server lookups that fit into the retry timeout. */
+    /** The timeout of one route lookup is at most the retry timeout divided by this number, so that an unresponsive name server cannot use up the whole retry timeout. */
     private static final int MIN_ROUTE_LOOKUPS = 4;
 
     private final String producerGroup;
@@ -206,7 +206,7 @@ public final class EscrowTransactions implements AutoCloseable {
       if (tls != null) {
         producer.setUseTLS(tls);
       }
-      // Route lookups count against the retry timeout.
+      // Shorten the timeout of route lookups, because their time counts against the retry timeout.
       long lookupTimeoutMs = Math.max(1, retryTimeout.toMillis() / MIN_ROUTE_LOOKUPS);
       producer.setMqClientApiTimeout(
           (int) Math.min(producer.getMqClientApiTimeout(), lookupTimeoutMs));

@@ -29,7 +29,7 @@ public final class Fence {
 
   private final Clock clock;
 
-  /** The state of a step. The names are stored, and must not change. */
+  /** The state of a saga step in the database of its service. The names are stored, and must not change. */
   public enum State {
     /** The current transaction has just created the row. */
     NEW,
@@ -46,23 +46,13 @@ public final class Fence {
      * answer it later.
      */
     PENDING,
-    /**
-     * The step was refused in the state {@link #BEGUN}. The step never runs again, and must be
-     * undone.
-     */
+    /** The step was refused after an effect outside the database may have happened ({@link #BEGUN}). The step never runs again, and must be undone. */
     ABORTED,
-    /**
-     * The step was refused in the state {@link #PENDING}. The step accepts no answer, and must be
-     * undone.
-     */
+    /** The step was refused while it waited for a later answer ({@link #PENDING}). The step accepts no answer, and must be undone. */
     DECLINED
   }
 
-  /**
-   * Whether the code that executed a step needs a confirmation. The value is stored as one
-   * character of JSON whitespace before the answer, so the table needs no new column and earlier
-   * releases can read the row.
-   */
+  /** Whether the step needs a confirmation (the confirm phase of TCC), according to the version of the service that executed the step. The value is stored as a whitespace character before the JSON in the column {@code answer}, so the table needs no new column and earlier releases can read the row. */
   public enum Confirmation {
     /** The step has not committed, or an earlier release wrote the row. */
     UNKNOWN(""),
@@ -159,8 +149,8 @@ public final class Fence {
                 + unlessThere)) {
       insert.setString(1, stepId);
       insert.setLong(2, clock.millis());
-      // Always return false on MariaDB, whose update count is 1 for both an existing and an
-      // inserted row, unless its driver is configured otherwise.
+      // Always return false on MariaDB, where the update count does not show whether the row
+      // existed: with the default driver settings, the count is 1 in both cases.
       return inboxDialect == InboxDialect.OTHER
           ? InboxDialect.insertWithSavepoint(connection, insert)
           : insert.executeUpdate() == 1 && inboxDialect == InboxDialect.POSTGRESQL;
@@ -185,9 +175,9 @@ public final class Fence {
       Connection connection, String stepId, Row locked, int nonce, Callable<Row> function)
       throws Exception {
     boolean isNew = locked.state() == State.NEW;
-    // Mark an existing row with a timestamp that is unique to this attempt, so that the final write
-    // detects a rollback. The timestamp is in the future, so that clean() keeps the row if the
-    // function wrongly commits the mark.
+    // Set the timestamp of an existing row to a value that is unique to this attempt. The final
+    // write requires that value, and so detects a rollback in between. The value is far in the
+    // future, so that clean() keeps the row if the step's function wrongly commits it.
     long mark = isNew ? NO_MARK : Long.MAX_VALUE - Integer.toUnsignedLong(nonce);
     if (!isNew) {
       try (PreparedStatement update =

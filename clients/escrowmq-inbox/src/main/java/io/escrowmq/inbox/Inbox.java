@@ -234,7 +234,7 @@ public final class Inbox {
     }
   }
 
-  /** Rolls back on failure, so that a caller that commits anyway keeps no part of the work. */
+  /** Verifies that the transaction still contains the inbox row. Rolls back if not, so that a caller that commits despite the exception stores no part of the work. */
   private static void verify(Connection connection, InboxRow row) throws SQLException {
     try {
       row.verify(connection);
@@ -294,7 +294,7 @@ public final class Inbox {
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
-    // Four bytes for each character.
+    // A binary column needs up to four bytes for each of the 255 characters.
     String type =
         InboxDialect.named(product) == InboxDialect.MARIADB ? "varbinary(1020)" : "varchar(255)";
     return """
@@ -310,10 +310,7 @@ public final class Inbox {
         .formatted(type);
   }
 
-  /**
-   * Deletes the row again, so that the message is not lost if the caller commits despite the
-   * failure.
-   */
+  /** Deletes a message's inbox row after its work has failed. Otherwise, if the caller committed despite the failure, the redelivered message would be skipped as a duplicate. */
   private void deleteRow(Connection connection, InboxEntry entry) {
     try (PreparedStatement statement =
         connection.prepareStatement(

@@ -62,9 +62,9 @@ public final class InboxRow {
         "select count(*) from "
             + table
             + " where consumer_group = ? and message_key = ? and processed_at_ms = ?";
-    // A serializable PostgreSQL transaction skips the table, because the read would make the
-    // transactions of different messages conflict. The query still fails if the transaction is
-    // aborted.
+    // In a serializable PostgreSQL transaction, the query does not read the table, because that
+    // read would make the transactions of different messages conflict. The query still detects an
+    // aborted transaction, in which every statement fails.
     return InboxDialect.of(connection) == InboxDialect.POSTGRESQL
         ? "select case when current_setting('transaction_isolation') = 'serializable' then 1 else ("
             + count

@@ -11,16 +11,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A faster way to write the first row of a step to the table of {@link Fence}, on PostgreSQL. An
- * advisory lock replaces the provisional row, so the row is written once instead of twice, and the
- * commit is sent in the same round trip.
+ * A faster way to record the first execution of a saga step in the table of {@link Fence}, on PostgreSQL. {@link Fence} locks a new step by inserting a row, and updates the row afterwards. This class takes an advisory lock instead, so it writes the row only once, and sends the commit in the same round trip.
  *
  * <p>Correctness does not depend on the lock. If another transaction has written the row without
  * the lock, the primary key rejects the insert, and the step's effects roll back. {@code
  * escrowmq-saga} uses this class; applications do not. Immutable and thread-safe.
  */
 public final class PostgresFence {
-  /** The first version that has {@code txid_status}. */
+  /** The first PostgreSQL version that has the function {@code txid_status}. */
   private static final int MIN_MAJOR_VERSION = 10;
 
   /**

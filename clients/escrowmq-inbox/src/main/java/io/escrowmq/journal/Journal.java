@@ -103,7 +103,7 @@ public final class Journal {
       if (!isDuplicate(e)) {
         throw e;
       }
-      // Keeps the transaction usable, for callers that want to read before rolling back.
+      // Roll back only to the savepoint, so that the caller can still read in the transaction.
       connection.rollback(before);
       LateCommitException late = new LateCommitException(key);
       late.initCause(e);
@@ -161,9 +161,7 @@ public final class Journal {
   }
 
   /**
-   * Returns the name that distinguishes this journal from those of other databases. A journal
-   * cannot answer for a transaction whose key begins with another name. The name is a row of the
-   * table, created on first use.
+ * Returns the name that distinguishes this journal from those of other databases. An application can prefix its transaction keys with the name, to recognize check-backs for transactions of another database, which this journal cannot answer. The name is a row of the table, created on first use.
    *
    * @return 12 letters and digits
    * @throws SQLException if the database fails

@@ -6,11 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Passes a range of pulled messages to a fast listener on one thread, and does the accounting once
- * for the whole range. If the listener fails or becomes slow, the messages that have not started go
- * to ordinary {@link ListenerJob}s. Thread-safe.
- */
+/** Passes a range of pulled messages to the listener on one thread, and updates the pool's counters once for the whole range. This saves the cost of one task per message when the listener is fast. If the listener fails or becomes slow, the messages that have not started go to ordinary {@link ListenerJob}s. Thread-safe. */
 final class BulkListenerJob implements Runnable {
 
   private static final int SPLIT = -1;
@@ -24,7 +20,7 @@ final class BulkListenerJob implements Runnable {
   /** The index of the first message that has not started, or {@link #SPLIT}. */
   private final AtomicInteger next;
 
-  /** Used only by the timer thread. */
+  /** Whether this job was already running at the previous {@link #splitIfSlow}. Used only by the timer thread. */
   private boolean wasSeenRunning;
 
   /** The messages of one pull, by index. */
@@ -33,7 +29,7 @@ final class BulkListenerJob implements Runnable {
 
     Received.Origin origin();
 
-    /** Returns the messages in a range for an ordinary job. Called once for each message. */
+    /** Returns the messages from index {@code from} up to but excluding {@code to}, for a {@link ListenerJob}. No message is requested twice. */
     List<InFlightMessage> inFlight(int from, int to, boolean begun);
 
     /** Called before the first listener call. Returns false if no message may start. */
@@ -107,7 +103,7 @@ final class BulkListenerJob implements Runnable {
     return messages;
   }
 
-  /** Splits a job that runs for longer than one tick. Called on the timer thread. */
+  /** Passes the remaining messages to ordinary jobs if this job was already running at the previous call. Called on the timer thread, at each tick of the subscription. */
   void splitIfSlow() {
     if (wasSeenRunning) {
       splitRest();

@@ -71,10 +71,7 @@ record ClientContext(
         false);
   }
 
-  /**
-   * Sends a request with a short deadline. For requests that are repeated anyway and that other
-   * work waits for.
-   */
+  /** Sends a request that is retried only briefly. Used for periodic requests, such as heartbeats and lock renewals, where long retries would delay other work. */
   CompletableFuture<InboundFrame> sendWithShortTimeout(
       RetryingRequest.FixedOperation fixedOperation) {
     return RetryingRequest.begin(

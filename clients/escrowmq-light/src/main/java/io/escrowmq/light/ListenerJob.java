@@ -50,16 +50,13 @@ final class ListenerJob {
     return inFlight.size() - next;
   }
 
-  /**
-   * Whether the backoff has elapsed or the next message is no longer valid. Also records progress,
-   * so that a long backoff does not count as a stall.
-   */
+  /** Whether this job, which waits to retry a failed message, should run again: the backoff has elapsed, or the message may have gone to another consumer. Also records progress, so that a long backoff is not reported as a stalled listener. */
   boolean isDue(long nowNanos) {
     fetchedBatch.recordProgress(nowNanos);
     return nowNanos - resumeNanos >= 0 || !inFlight.get(next).isValid();
   }
 
-  /** Like {@link #run}, after a listener call with all messages of this job has failed. */
+  /** Handles the failure of a listener call that a {@link BulkListenerJob} made with all messages of this job, and then continues like {@link #run}. */
   void runAfter(Throwable failure) {
     if (afterCall(inFlight, received(inFlight), failure)) {
       run();

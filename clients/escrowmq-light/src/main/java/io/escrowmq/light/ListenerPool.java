@@ -144,7 +144,7 @@ final class ListenerPool {
     return prefetchLimiter.demand();
   }
 
-  /** Returns the counter of unsettled messages and in-flight pops. */
+  /** Returns the counter that closing waits for: the fetched messages that are not yet acknowledged or returned to the broker, plus the pop requests in flight. */
   AtomicInteger unsettled() {
     return unsettled;
   }
@@ -172,7 +172,7 @@ final class ListenerPool {
     }
   }
 
-  /** Like {@link #accept}, for a pull. A fast listener gets the messages in bulk jobs. */
+  /** Submits the messages of one pull. If the listener is fast and unordered, each thread gets a range of messages as a {@link BulkListenerJob}; otherwise this method works like {@link #accept}. */
   void acceptPulled(BulkListenerJob.Source source, int bytes) {
     int count = source.messages().size();
     int bulkSize = Math.min(count, prefetchLimiter.bulkSize());
@@ -217,7 +217,7 @@ final class ListenerPool {
     threads.execute(queuedTask(job));
   }
 
-  /** Counts the job as prefetched until the returned task has run. */
+  /** Returns the task that runs a job. The job's messages count against the prefetch limit until the task has run. */
   private Runnable queuedTask(ListenerJob job) {
     int count = job.remaining();
     prefetchLimiter.onQueued(count);
@@ -235,7 +235,7 @@ final class ListenerPool {
     }
   }
 
-  /** Settles the messages that a bulk job has processed since the given time. */
+  /** Records that a {@link BulkListenerJob}, which started at {@code sinceNanos}, has processed {@code count} messages. */
   void onFinishedInBulk(FetchedBatch fetchedBatch, int count, long sinceNanos) {
     if (count > 0) {
       long nowNanos = clientContext.clock().nanos();
@@ -246,12 +246,7 @@ final class ListenerPool {
     }
   }
 
-  /**
-   * Submits ordinary jobs for the messages that a bulk job has not started. The whole bulk job
-   * stops counting as prefetched, because one blocked call must not stop the fetching. If the pool
-   * has only one thread, the new jobs run before all waiting jobs, which keeps each queue's
-   * messages in offset order.
-   */
+  /** Submits a {@link ListenerJob} for each listener call that a {@link BulkListenerJob} has not started. The bulk job's {@code bulkSize} messages stop counting against the prefetch limit, so that one blocked call does not stop the fetching. If the pool has only one thread, the new jobs run before all waiting jobs, which keeps each queue's messages in offset order. */
   void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
     if (threads.getQueue() instanceof BlockingDeque<Runnable> deque) {
       List<Runnable> tasks = new ArrayList<>();
@@ -307,9 +302,10 @@ final class ListenerPool {
     OutboundRequest back = listening.consumerGroupSpec().sendBack(message, delayLevel);
     maxAttempts.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
     try {
-      // Send a copy of the message in two cases: the last attempt follows local retries, which the
-      // broker has not counted; or the send-back fails, which may mean that the broker has deleted
-      // the message.
+      // A send-back names the message by its position in the broker's store. Send the whole message
+      // instead in two cases. First, if this is the last attempt and the broker has not counted the
+      // local retries before it. Second, if the send-back fails, which may mean that the broker has
+      // deleted the message.
       if ((isLast && attempt > message.earlierAttempts() + 1)
           || send(inFlightMessage, back, Set.of(ProtocolCodes.SYSTEM_ERROR)).code()
               != ProtocolCodes.SUCCESS) {

@@ -37,7 +37,7 @@ final class MessageDispatcher {
   private final ClientTransport transport;
   private final int maxInFlight;
 
-  /** The unit in which in-flight capacity is counted. A message takes at least one unit. */
+  /** The number of bytes that one permit of {@code capacity} stands for. A message takes at least one permit, so the semaphore limits both the number and the total size of the messages in flight. */
   private final int unitBytes;
 
   private final boolean compress;
@@ -78,10 +78,7 @@ final class MessageDispatcher {
     });
   }
 
-  /**
-   * Waits for capacity and, unless the message has to wait for others, writes the request on the
-   * calling thread, which has the lowest latency for a single message.
-   */
+  /** Starts a send, and first waits while too many messages are in flight. If the message can be sent at once, the calling thread writes the request itself, which gives the lowest latency. */
   CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
     return send(message, true, deadlineNanos);
   }
@@ -100,10 +97,7 @@ final class MessageDispatcher {
     return send.outcome();
   }
 
-  /**
-   * Waits for capacity for each message. No message overtakes an earlier one with its ordering key,
-   * even if the earlier one fails immediately.
-   */
+  /** Starts a send for each message, and waits whenever too many messages are in flight. If a message fails, even before it is queued, the later messages with its ordering key fail too. */
   List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     List<CompletableFuture<Sent>> all = new ArrayList<>(messages.size());
     Map<OrderingScope, PendingSend> latest = new HashMap<>();
@@ -140,10 +134,7 @@ final class MessageDispatcher {
     return send.outcome();
   }
 
-  /**
-   * Like {@link #awaitCapacity} with the client's timeout, but reads the clock only if the send has
-   * to wait.
-   */
+  /** Acquires the capacity for a send, waiting at most for the client's timeout. An asynchronous send also waits while too many callbacks are pending. Fails the send and returns false on timeout. For speed, the clock is read only if the send has to wait. */
   private boolean acquirePaced(PendingSend send) {
     if (!Thread.currentThread().isInterrupted()
         && !waitsForCallbacks(send)
@@ -342,7 +333,7 @@ final class MessageDispatcher {
     ClientFutures.awaitCompletion(
         ClientFutures.allCompleted(decisions.values()), TimeUnit.SECONDS.toNanos(1));
     callbacks.shutdown();
-    // Wait only briefly, because the client may be closed from a callback.
+    // Wait only briefly for the callbacks, because the calling thread may be one of them.
     callbacks.awaitTermination(TimeUnit.SECONDS.toNanos(1));
   }
 

@@ -121,10 +121,7 @@ final class PopFetcher {
         : request.with("order", false);
   }
 
-  /**
-   * An in-flight pop counts as unsettled, so that closing waits for the messages that the pop
-   * returns.
-   */
+  /** Sends a pop request. The request counts as an unsettled message until its response arrives, so that closing the subscription also waits for the messages in that response. */
   private void pop(int count) {
     OutboundRequest request =
         withOrderFields(
@@ -201,7 +198,8 @@ final class PopFetcher {
 
   private CompletableFuture<InboundFrame> begin(
       OutboundRequest request, Set<Integer> acceptedCodes) {
-    // Safe to repeat: the messages in a lost response are redelivered automatically.
+    // The request is safe to retry. If a pop's response is lost, the broker redelivers its messages
+    // when their leases expire.
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
             ackBatcher.channel(),

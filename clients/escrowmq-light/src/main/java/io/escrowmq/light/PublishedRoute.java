@@ -95,10 +95,7 @@ record PublishedRoute(
     return of(brokerQueueList, cluster);
   }
 
-  /**
-   * Returns this route plus the brokers that have recently gone missing. Those brokers keep their
-   * positions, so that no key moves to another queue.
-   */
+  /** Returns this route plus the brokers of the previous route that have been missing for less than {@link #MAX_MISSING_NANOS}. Keeping their queues in the list prevents ordering keys from moving to other queues while a broker is down. */
   PublishedRoute retainingMissingBrokers(PublishedRoute before, long nowNanos) {
     List<BrokerQueues> all = new ArrayList<>(brokerQueues);
     for (BrokerQueues old : before.brokerQueues) {
@@ -112,11 +109,7 @@ record PublishedRoute(
     return of(all, cluster);
   }
 
-  /**
-   * Derives, from the template topic's route, the route of a topic that a send will create. All
-   * clients choose the same broker, because keys would move whenever another broker also created
-   * the topic.
-   */
+  /** Returns the route of a topic that does not exist yet and that a send will create. This route must be that of the template topic, which lists the brokers that create topics automatically. All clients choose the same broker, because ordering keys would move to other queues if a second broker also created the topic. */
   PublishedRoute forNewTopic(String topic) {
     if (writableBrokers.isEmpty()) {
       return NONE;
@@ -197,7 +190,7 @@ record PublishedRoute(
         null);
   }
 
-  /** Maps a key to a fixed broker, because only that broker remembers the key. */
+  /** Returns the broker for an idempotency key or a transaction key. A key always maps to the same broker, because only the broker that has stored the key can detect a repetition. */
   ServerChannel brokerOf(String key) {
     return brokerQueuesOf(key).broker();
   }

@@ -55,17 +55,12 @@ final class QueueRebalancer {
   private volatile boolean rebalanceNeeded;
   private volatile long dueNanos;
   private volatile @Nullable ClientException lastFailure;
-  private volatile Stage stage = Stage.IN;
+  private volatile Stage stage = Stage.JOINED;
 
-  /**
-   * The rebalance in progress or, before the first rebalance, the departure of this client's
-   * previous member.
-   */
+  /** The operation that the next rebalance must wait for. This is the rebalance in progress or, initially, the unregistering of this client's previous subscription in the same group. */
   private volatile CompletableFuture<?> pendingOperation;
 
-  private enum Stage {
-    IN,
-    LEAVING,
+  private enum Stage { JOINED, LEAVING,
     LEFT
   }
 
@@ -112,7 +107,7 @@ final class QueueRebalancer {
             .merge(
                 consumerGroupSpec.name(),
                 this,
-                (former, next) -> former.stage == Stage.IN ? former : joinAfter(former)))) {
+                (former, next) -> former.stage == Stage.JOINED ? former : joinAfter(former)))) {
       throw new IllegalStateException(
           "this client already has a queue-based subscription for group "
               + consumerGroupSpec.name()

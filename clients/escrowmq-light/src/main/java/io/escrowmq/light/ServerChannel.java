@@ -184,10 +184,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
     }
   }
 
-  /**
-   * An error response also completes the handshake: later requests get the same error and report it
-   * to their callers.
-   */
+  /** Sends the handshake request. Even an error response makes the connection usable, so that later requests get the same error and report it to their callers. */
   private void sendHandshake(ClientTcpConnection target) {
     target.call(
         owner.handshakeRequest(),

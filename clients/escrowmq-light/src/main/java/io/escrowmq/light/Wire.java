@@ -40,8 +40,8 @@ public final class Wire {
    * block.
    */
   @FunctionalInterface
-  public interface Shares {
-    void shared(String topic, List<QueueName> all, List<QueueName> mine);
+  public interface AssignmentListener {
+    void onAssigned(String topic, List<QueueName> all, List<QueueName> mine);
   }
 
   /** Creates an instance that uses the connections of a client. */
@@ -69,7 +69,7 @@ public final class Wire {
    * Sets a function that maps the number of queues on all brokers to the index of the target queue.
    * The function must not block.
    */
-  public static Outgoing in(Outgoing message, IntUnaryOperator choice) {
+  public static Outgoing withQueueSelector(Outgoing message, IntUnaryOperator choice) {
     return message.withQueueSelector(choice);
   }
 
@@ -217,7 +217,7 @@ public final class Wire {
    * Returns a future with the same outcome that completes on a callback thread, which the
    * application may block.
    */
-  public <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
+  public <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> outcome) {
     return client.messageDispatcher().onCallbackThread(outcome);
   }
 
@@ -276,7 +276,7 @@ public final class Wire {
   }
 
   /** Starts answering the check-backs for a producer group's single half messages. */
-  public void answerFor(String group, Function<StoredMessage, Outcome> resolver) {
+  public void answerCheckBacks(String group, Function<StoredMessage, Outcome> resolver) {
     client.registerCheckBack(
         group,
         (key, held) ->
@@ -398,9 +398,9 @@ public final class Wire {
    * Joins a group whose queues are assigned among the members. Returns an action that leaves the
    * group and waits for completion.
    */
-  public Runnable join(ConsumerGroupSpec consumerGroupSpec, Shares shares) {
+  public Runnable join(ConsumerGroupSpec consumerGroupSpec, AssignmentListener listener) {
     QueueRebalancer queueRebalancer =
-        new QueueRebalancer(clientContext, consumerGroupSpec, shares::shared);
+        new QueueRebalancer(clientContext, consumerGroupSpec, listener::onAssigned);
     Future<?> tick =
         clientContext
             .transport()

@@ -10,8 +10,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Turns a command into a reply, through the interceptors. A failure is a reply too: the server
- * counts it and resends the command. Thread-safe.
+ * Runs a saga command through the interceptors and the handler, and produces the reply to the server. An exception becomes a failure reply, after which the server counts the attempt and resends the command. Thread-safe.
  *
  * @param interceptors the first one is outermost
  */

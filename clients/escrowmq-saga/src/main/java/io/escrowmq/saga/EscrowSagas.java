@@ -141,10 +141,7 @@ public final class EscrowSagas {
     return new SagaResultClient(new Wire(client), saga, key);
   }
 
-  /**
-   * Serves the server's requests to compose commands, by running the saga's two-parameter
-   * functions. The topic and the consumer group are {@code NAME-compose}.
-   */
+  /** Starts running the saga's functions that build a step's command from the answers of earlier steps. The server requests such a command when its step begins. The topic and the consumer group of these requests are {@code NAME-compose}. */
   public Subscription serve(Saga<?> saga) {
     return stepServer.serve(saga);
   }
@@ -219,8 +216,7 @@ public final class EscrowSagas {
   }
 
   /**
-   * Refuses a step that is answered later: the step is undone, and the saga turns back. See {@link
-   * #answer(String, Object)}.
+ * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps. See {@link #answer(String, Object)}.
    *
    * @param reason the reason that {@link SagaEnd} reports
    * @throws IllegalStateException also if the step follows the pivot

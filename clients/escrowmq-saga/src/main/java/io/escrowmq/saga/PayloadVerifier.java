@@ -117,8 +117,9 @@ final class PayloadVerifier {
 
   private boolean isNoLoss(BigDecimal error, BigDecimal read) {
     if (isUnknown()) {
-      // A difference that is too large for a rounding error is not a loss: the written member is
-      // assumed to come from a getter that computes its value.
+      // No Java field matches this member, so only the JSON that the library wrote can be compared.
+      // A small difference shows rounding, which is a loss. A larger difference is assumed to come
+      // from a getter that computes its value, which is no loss.
       return error.compareTo(read.ulp().min(BigDecimal.ONE)) >= 0;
     }
     boolean approximate = value instanceof Double || value instanceof Float;

@@ -6,7 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Writes the answers of steps that are answered later to their rows. Thread-safe.
+ * Writes the answer of a step that is {@link StepCall#answerLater answered later} to the step's row in {@code escrow_step}. Thread-safe.
  *
  * <p>The server is never sent such an answer directly. While the row is locked, the server is asked
  * to repeat the step's command; that command waits for the lock, and is answered from the row. The

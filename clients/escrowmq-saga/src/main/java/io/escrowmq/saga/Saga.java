@@ -54,7 +54,7 @@ public final class Saga<T> {
   private final List<StepDefinition<T>> steps;
   private final Map<String, BiFunction<T, Done, ? extends @Nullable Object>> composers;
 
-  private enum Place {
+  private enum Position {
     NEXT,
     TOGETHER,
     PIVOT
@@ -63,7 +63,7 @@ public final class Saga<T> {
   /** The definition of a step. {@code atStart} is null if the step's command is composed later. */
   private record StepDefinition<T>(
       String name,
-      Place place,
+      Position position,
       @Nullable Function<T, ? extends @Nullable Object> atStart,
       @Nullable Duration within) {}
 
@@ -100,7 +100,7 @@ public final class Saga<T> {
 
   /** Adds a step that begins when the previous steps are done. */
   public Saga<T> step(String step, Function<T, ? extends @Nullable Object> command) {
-    return with(step, Place.NEXT, command);
+    return with(step, Position.NEXT, command);
   }
 
   /**
@@ -108,19 +108,19 @@ public final class Saga<T> {
    * their answers.
    */
   public Saga<T> step(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
-    return with(step, Place.NEXT, null).retired(step, command);
+    return with(step, Position.NEXT, null).retired(step, command);
   }
 
   /**
    * Adds a step that runs in parallel with the previous one. Up to 16 steps can run in parallel.
    */
   public Saga<T> together(String step, Function<T, ? extends @Nullable Object> command) {
-    return with(step, Place.TOGETHER, command);
+    return with(step, Position.TOGETHER, command);
   }
 
   /** Adds a parallel step with a command that is built from earlier answers. */
   public Saga<T> together(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
-    return with(step, Place.TOGETHER, null).retired(step, command);
+    return with(step, Position.TOGETHER, null).retired(step, command);
   }
 
   /**
@@ -128,12 +128,12 @@ public final class Saga<T> {
    * steps are retried until they succeed.
    */
   public Saga<T> pivot(String step, Function<T, ? extends @Nullable Object> command) {
-    return with(step, Place.PIVOT, command);
+    return with(step, Position.PIVOT, command);
   }
 
   /** Adds the pivot with a command that is built from earlier answers. */
   public Saga<T> pivot(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
-    return with(step, Place.PIVOT, null).retired(step, command);
+    return with(step, Position.PIVOT, null).retired(step, command);
   }
 
   /**
@@ -143,7 +143,7 @@ public final class Saga<T> {
    */
   public Saga<T> within(Duration limit) {
     if (steps.isEmpty()
-        || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.place() == Place.PIVOT)) {
+        || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.position() == Position.PIVOT)) {
       throw new IllegalArgumentException(
           "within(..) must follow the step that it limits, and steps after the pivot cannot"
               + " have a time limit");
@@ -153,14 +153,11 @@ public final class Saga<T> {
     }
     List<StepDefinition<T>> all = new ArrayList<>(steps);
     StepDefinition<T> last = all.remove(all.size() - 1);
-    all.add(new StepDefinition<>(last.name(), last.place(), last.atStart(), limit));
+    all.add(new StepDefinition<>(last.name(), last.position(), last.atStart(), limit));
     return new Saga<>(name, input, all, composers);
   }
 
-  /**
-   * Keeps the function of a step that new sagas no longer have, for the sagas that started with
-   * that step.
-   */
+  /** Registers the command function of a step that has been removed from the saga's definition. New sagas do not run the step, but sagas that started with the earlier definition still need the function. */
   public Saga<T> retired(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(composers);
     if (all.put(checked(step), command) != null) {
@@ -170,7 +167,7 @@ public final class Saga<T> {
   }
 
   private Saga<T> with(
-      String step, Place place, @Nullable Function<T, ? extends @Nullable Object> atStart) {
+      String step, Position position, @Nullable Function<T, ? extends @Nullable Object> atStart) {
     if (steps.stream().anyMatch(it -> it.name().equals(step))) {
       throw duplicateStep(step);
     }
@@ -178,7 +175,7 @@ public final class Saga<T> {
       throw new IllegalArgumentException(
           "a step of saga " + name + " cannot use the reserved name " + step);
     }
-    if (steps.size() == MAX_STEPS || !fits(place)) {
+    if (steps.size() == MAX_STEPS || !fits(position)) {
       throw new IllegalArgumentException(
           ("saga %s cannot have the step %s at this position: a saga can have at most %s"
                   + " steps, at most 16 in parallel, and one pivot, which runs alone; the first step"
@@ -186,20 +183,20 @@ public final class Saga<T> {
               .formatted(name, step, MAX_STEPS));
     }
     List<StepDefinition<T>> all = new ArrayList<>(steps);
-    all.add(new StepDefinition<>(checked(step), place, atStart, null));
+    all.add(new StepDefinition<>(checked(step), position, atStart, null));
     return new Saga<>(name, input, all, composers);
   }
 
-  private boolean fits(Place place) {
-    return switch (place) {
+  private boolean fits(Position position) {
+    return switch (position) {
       case NEXT -> true;
       case TOGETHER ->
           !steps.isEmpty()
-              && steps.get(steps.size() - 1).place() != Place.PIVOT
+              && steps.get(steps.size() - 1).position() != Position.PIVOT
               && steps.stream()
                   .skip(Math.max(0, steps.size() - MAX_PARALLEL_STEPS + 1))
-                  .anyMatch(it -> it.place() != Place.TOGETHER);
-      case PIVOT -> steps.stream().noneMatch(it -> it.place() == Place.PIVOT);
+                  .anyMatch(it -> it.position() != Position.TOGETHER);
+      case PIVOT -> steps.stream().noneMatch(it -> it.position() == Position.PIVOT);
     };
   }
 
@@ -289,14 +286,14 @@ public final class Saga<T> {
             ? ",\"compose\":true"
             : ",\"command\":"
                 + payloadCodec.write("the command of " + step.name(), step.atStart().apply(value));
-    String place =
-        switch (step.place()) {
+    String position =
+        switch (step.position()) {
           case NEXT -> "";
           case TOGETHER -> ",\"together\":true";
           case PIVOT -> ",\"pivot\":true";
         };
     String within = step.within() == null ? "" : ",\"withinMs\":" + step.within().toMillis();
-    return "{\"name\":" + JsonElement.quote(step.name()) + command + place + within + "}";
+    return "{\"name\":" + JsonElement.quote(step.name()) + command + position + within + "}";
   }
 
   /** Builds the command that the server requests. */

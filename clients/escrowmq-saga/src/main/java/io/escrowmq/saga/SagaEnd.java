@@ -14,8 +14,8 @@ import java.util.Objects;
  * ends are equal if their outcomes are equal, whatever their details.
  *
  * @param complete true if all steps are done; false if no step has left an effect
- * @param step the step at which the saga turned back; empty if it is complete
- * @param reason the reason why the saga turned back
+ * @param step the step at which the saga began to undo its steps; empty if it is complete
+ * @param reason the reason why the saga's steps were undone
  * @param details the steps' answers, which {@link EscrowSagas#answers} converts to objects
  */
 public record SagaEnd(

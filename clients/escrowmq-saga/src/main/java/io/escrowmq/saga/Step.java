@@ -127,10 +127,7 @@ public final class Step<C, A> {
     return withUndo(new FollowUp<>(work, arguments));
   }
 
-  /**
-   * Declares that the step's effect may remain when the saga turns back, for example because the
-   * step only reads or sends a notice.
-   */
+  /** Declares that the step's effect may remain when the saga is undone, for example because the step only reads or sends a notification. */
   public Step<C, A> nothingToUndo() {
     return undo((command, answer, call) -> {}, Arguments.NONE).with(Trait.NOTHING_TO_UNDO);
   }

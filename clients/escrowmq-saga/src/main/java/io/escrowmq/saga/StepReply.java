@@ -43,7 +43,7 @@ record StepReply(String members, String extension, String feature) {
         failed(reason).members, ",\"retryAfterMs\":" + retryAfter.toMillis(), "a retry policy");
   }
 
-  /** Returns the reply that announces a later answer with the same token. */
+  /** Returns the reply that tells the server that the step will be answered later. */
   static StepReply pending() {
     return new StepReply("\"pending\":true", "", "a step that is answered later");
   }

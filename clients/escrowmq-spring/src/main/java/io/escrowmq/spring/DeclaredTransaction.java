@@ -44,48 +44,48 @@ import org.springframework.util.StringUtils;
  * @param interceptor the advice that applies the declaration; empty if the bean has no proxy
  */
 record DeclaredTransaction(
-    HandlerMethodValidator guard,
+    HandlerMethodValidator validator,
     TransactionAttribute attribute,
     Optional<TransactionInterceptor> interceptor) {
 
   private static final Logger log = LoggerFactory.getLogger(DeclaredTransaction.class);
 
-  private static final Set<Propagation> LEAVING =
+  private static final Set<Propagation> SEPARATE_PROPAGATIONS =
       Set.of(Propagation.REQUIRES_NEW, Propagation.NOT_SUPPORTED, Propagation.NEVER);
 
-  private static final Set<Integer> BEGINNING =
+  private static final Set<Integer> BEGINNING_PROPAGATIONS =
       Set.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_NESTED);
 
   private static final String OR_WITHOUT_INBOX =
       " A listener whose effects may happen twice can set once = false instead.";
 
   /** Returns the declaration on the method, its class or an interface; empty if there is none. */
-  static Optional<DeclaredTransaction> of(HandlerMethodValidator guard) {
-    Optional<TransactionInterceptor> interceptor = guard.advice(TransactionInterceptor.class);
+  static Optional<DeclaredTransaction> of(HandlerMethodValidator validator) {
+    Optional<TransactionInterceptor> interceptor = validator.advice(TransactionInterceptor.class);
     TransactionAttributeSource source =
         interceptor
             .map(TransactionInterceptor::getTransactionAttributeSource)
-            .orElseGet(() -> annotations(guard));
+            .orElseGet(() -> annotations(validator));
     try {
       return Optional.ofNullable(
-              source.getTransactionAttribute(guard.method(), guard.targetClass()))
-          .map(attribute -> new DeclaredTransaction(guard, attribute, interceptor));
+              source.getTransactionAttribute(validator.method(), validator.targetClass()))
+          .map(attribute -> new DeclaredTransaction(validator, attribute, interceptor));
     } catch (IllegalArgumentException e) {
       throw new SetupException(
-          "@Transactional of " + guard.method() + " is invalid: " + e.getMessage(),
+          "@Transactional of " + validator.method() + " is invalid: " + e.getMessage(),
           "Correct the annotation, or the property that it refers to.");
     }
   }
 
-  private static TransactionAttributeSource annotations(HandlerMethodValidator guard) {
+  private static TransactionAttributeSource annotations(HandlerMethodValidator validator) {
     AnnotationTransactionAttributeSource source = new AnnotationTransactionAttributeSource(false);
-    source.setEmbeddedValueResolver(new EmbeddedValueResolver(guard.beans()));
+    source.setEmbeddedValueResolver(new EmbeddedValueResolver(validator.beans()));
     return source;
   }
 
-  /** Returns the transaction for the method's effects and its inbox or step row. */
+  /** Returns the transaction that commits the method's effects together with its deduplication row in {@code escrow_inbox} or {@code escrow_step}. */
   MethodTransaction withRowIn(OnceInDatabase database) {
-    rejectLeaving();
+    rejectSeparateTransaction();
     rejectReadOnly();
     rejectCommitAfterException();
     PlatformTransactionManager manager = managerFor(database);
@@ -108,7 +108,7 @@ record DeclaredTransaction(
           "propagation MANDATORY, but the method is called without a transaction",
           "Use propagation REQUIRED.");
     }
-    if (!BEGINNING.contains(attribute.getPropagationBehavior())) {
+    if (!BEGINNING_PROPAGATIONS.contains(attribute.getPropagationBehavior())) {
       return Optional.empty();
     }
     if (!isApplied()) {
@@ -129,10 +129,10 @@ record DeclaredTransaction(
   /** Returns whether Spring applies the declaration, through a proxy or through AspectJ. */
   private boolean isApplied() {
     boolean bypassesProxy =
-        AopUtils.isCglibProxy(guard.bean()) && Modifier.isFinal(guard.method().getModifiers());
+        AopUtils.isCglibProxy(validator.bean()) && Modifier.isFinal(validator.method().getModifiers());
     return (interceptor.isPresent() && !bypassesProxy)
-        || guard.beans().containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
-        || guard
+        || validator.beans().containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
+        || validator
             .beans()
             .containsBean(TransactionManagementConfigUtils.JTA_TRANSACTION_ASPECT_BEAN_NAME);
   }
@@ -141,13 +141,13 @@ record DeclaredTransaction(
   private String name() {
     return Objects.requireNonNullElseGet(
         attribute.getName(),
-        () -> ClassUtils.getQualifiedMethodName(guard.method(), guard.targetClass()));
+        () -> ClassUtils.getQualifiedMethodName(validator.method(), validator.targetClass()));
   }
 
-  private void rejectLeaving() {
+  private void rejectSeparateTransaction() {
     Optional<Propagation> leaving =
         Arrays.stream(Propagation.values())
-            .filter(it -> it.value() == attribute.getPropagationBehavior() && LEAVING.contains(it))
+            .filter(it -> it.value() == attribute.getPropagationBehavior() && SEPARATE_PROPAGATIONS.contains(it))
             .findFirst();
     if (leaving.isPresent()) {
       throw refusal(
@@ -211,7 +211,7 @@ record DeclaredTransaction(
           "an isolation level that its transaction manager does not support: " + e.getMessage(),
           "Remove isolation, and set the level on the DataSource.");
     } catch (TransactionException e) {
-      log.warn("The isolation level of {} could not be checked at startup", guard.method(), e);
+      log.warn("The isolation level of {} could not be checked at startup", validator.method(), e);
     }
   }
 
@@ -235,7 +235,7 @@ record DeclaredTransaction(
             + OR_WITHOUT_INBOX);
   }
 
-  /** Follows the order of {@code TransactionAspectSupport.determineTransactionManager}. */
+  /** Returns the transaction manager that Spring would use for the method, with the same precedence as {@code TransactionAspectSupport.determineTransactionManager}. */
   private Optional<TransactionManager> manager() {
     try {
       String qualifier = attribute.getQualifier();
@@ -253,9 +253,9 @@ record DeclaredTransaction(
     }
   }
 
-  /** A {@code @Qualifier} on the class selects a manager only if one has that qualifier. */
+  /** Returns the transaction manager that a {@code @Qualifier} on the bean's class names. As in Spring, a qualifier that matches no manager is ignored. */
   private Optional<TransactionManager> managerOfClass() {
-    String qualifier = BeanFactoryAnnotationUtils.getQualifierValue(guard.targetClass());
+    String qualifier = BeanFactoryAnnotationUtils.getQualifierValue(validator.targetClass());
     try {
       return qualifier == null || qualifier.isBlank()
           ? Optional.empty()
@@ -267,22 +267,22 @@ record DeclaredTransaction(
 
   private Optional<TransactionManager> configuredManager() {
     return Optional.ofNullable(
-            guard.beans().getBeanProvider(TransactionManagementConfigurer.class).getIfUnique())
+            validator.beans().getBeanProvider(TransactionManagementConfigurer.class).getIfUnique())
         .map(TransactionManagementConfigurer::annotationDrivenTransactionManager);
   }
 
-  /** Throws {@link NoUniqueBeanDefinitionException} if Spring would throw it at each call. */
+  /** Returns the only or the primary transaction manager. If there are several and Spring applies the declaration, throws {@link NoUniqueBeanDefinitionException}, as Spring would at each call. */
   private @Nullable TransactionManager uniqueManager() {
-    var managers = guard.beans().getBeanProvider(TransactionManager.class);
+    var managers = validator.beans().getBeanProvider(TransactionManager.class);
     return isApplied() ? managers.getObject() : managers.getIfUnique();
   }
 
   private TransactionManager qualified(String qualifier) {
     return BeanFactoryAnnotationUtils.qualifiedBeanOfType(
-        guard.beans(), TransactionManager.class, qualifier);
+        validator.beans(), TransactionManager.class, qualifier);
   }
 
   private SetupException refusal(String problem, String remedy) {
-    return new SetupException("@Transactional of " + guard.method() + " has " + problem, remedy);
+    return new SetupException("@Transactional of " + validator.method() + " has " + problem, remedy);
   }
 }

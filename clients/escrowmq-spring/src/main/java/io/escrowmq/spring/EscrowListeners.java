@@ -163,8 +163,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     databaseProblem().ifPresent(log::error);
     try {
       running.values().forEach(ListenerContainer::start);
-      // One listener is enough to detect that no server is reachable; the application starts
-      // anyway.
+      // Stop waiting at the first listener that reaches no server, because the others would time
+      // out too. The application starts anyway.
       for (ListenerContainer container : running.values()) {
         if (!container.awaitStart(START_TIMEOUT)) {
           break;
@@ -176,7 +176,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /** Sends and listeners share one client, with its connections and threads. */
+  /** Returns the client for the listeners. They share the client of the application's {@link Outbox}, with its connections and threads, if that client uses the same servers. */
   private SharedClient client(BeanFactory factory) {
     ServerAddress servers = address.getObject();
     Outbox outbox = factory.getBeanProvider(Outbox.class).getIfUnique();
@@ -221,10 +221,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return all;
   }
 
-  /**
-   * Waits without holding the lock, because a listener that is finishing its last message may pause
-   * another listener.
-   */
+  /** Stops all listeners, and waits for their messages in progress. The lock is not held during the wait, because a listener that is finishing its last message may call {@link #pause}. */
   @Override
   public void stop() {
     List<CompletableFuture<?>> ends = new ArrayList<>();

@@ -32,9 +32,7 @@ public final class EscrowStreams implements SmartLifecycle {
   /** The running instances by topology name. */
   private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
 
-  /**
-   * Includes stopped instances, because requests in flight during shutdown may still read tables.
-   */
+  /** The instances that have been started, by topology name. Stopped instances stay in this map, because requests in flight during the shutdown may still read their tables. */
   private final Map<String, Streams> started = new ConcurrentSkipListMap<>();
 
   /**
@@ -191,7 +189,7 @@ public final class EscrowStreams implements SmartLifecycle {
     return autoStartup;
   }
 
-  /** Delegates to the current instance with the name. */
+  /** Delegates each call to the most recently started instance of the named topology. */
   private final class StreamsProxy implements Streams {
     private final String application;
 

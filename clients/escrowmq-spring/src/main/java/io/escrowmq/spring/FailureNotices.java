@@ -10,10 +10,7 @@ import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * Reports listener failures to requesters. A notice travels like a reply, and replies can be lost
- * silently, so the requester confirms a notice with a reply of its own before acting on it.
- */
+/** In request-reply, tells the requester that the listener has failed, with a special reply called a notice. Replies can be lost silently, so the requester confirms the notice with a reply of its own. The request is redelivered unless that confirmation arrives. Stateless. */
 final class FailureNotices {
 
   /** A request property: the requester supports notices. */
@@ -25,7 +22,7 @@ final class FailureNotices {
   /** A notice property: the client that waits for the confirmation. */
   private static final String CONFIRM_TO = "ESCROW_CONFIRM_TO";
 
-  /** A notice property: that client's correlation id. */
+  /** A notice property: the correlation id that the confirmation must carry. */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
   /**

@@ -28,7 +28,7 @@ final class HalfMessagePath implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(HalfMessagePath.class);
 
-  /** The server's limit for one transaction. */
+  /** The maximum number of messages that the server accepts in one transaction. */
   private static final int MAX_MESSAGES = 1024;
 
   private static final char KEY_SEPARATOR = '.';
@@ -57,7 +57,7 @@ final class HalfMessagePath implements CommitPath {
     this.decisionReporter = new DecisionReporter(keys -> journal.forget(database.source(), keys));
   }
 
-  /** Uses as many server transactions as needed; the database commit decides all of them. */
+  /** Sends the messages as half messages. A server transaction holds at most {@link #MAX_MESSAGES} messages, so several may be needed; the one database commit decides all of them. */
   @Override
   public PendingMessages hold(List<MessageDraft> messages) {
     List<PendingMessages> parts = new ArrayList<>();
@@ -104,7 +104,8 @@ final class HalfMessagePath implements CommitPath {
           e);
     } finally {
       if (!complete) {
-        // The caller rolls back, but does not know about the messages that are already held.
+        // Discard the half messages that the server already holds. The caller rolls the database
+        // transaction back, but does not know about these messages.
         pendingMessages.rolledBack();
       }
     }
@@ -142,10 +143,7 @@ final class HalfMessagePath implements CommitPath {
     }
   }
 
-  /**
-   * Also warms up the code path by sending a message in a database transaction that is rolled back
-   * and never reaches a server.
-   */
+  /** Connects, and loads the classes of a transactional send in advance. For that, a dummy message is sent in a database transaction that is rolled back; the message never reaches a server. */
   @Override
   public void connect() {
     Transactions there = connected();

@@ -50,7 +50,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
           "org.springframework.retry.annotation.Retryable",
           "io.github.resilience4j.retry.annotation.Retry");
 
-  /** Types that stand for unfinished work. Optional libraries are named, not loaded. */
+  /** The return types of asynchronous methods. The types of optional libraries are given by name, because their classes may be absent. */
   private static final Set<String> ASYNC_RESULTS =
       Set.of(
           Future.class.getName(),
@@ -73,14 +73,14 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
 
   private static final Set<String> NO_RESULT = Set.of("void", "java.lang.Void", "kotlin.Unit");
 
-  /** Returns the guard of a method, and rejects a method that returns before its work is done. */
+  /** Returns the validator of a method, and rejects a method that returns before its work is done. */
   static HandlerMethodValidator of(ConfigurableBeanFactory beans, Object bean, Method method) {
     Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
-    HandlerMethodValidator guard =
+    HandlerMethodValidator validator =
         new HandlerMethodValidator(beans, bean, AopUtils.getMostSpecificMethod(method, target));
-    rejectAsyncResult(guard.method(), target, ReactiveAdapterRegistry.getSharedInstance());
-    guard.rejectAsyncCall();
-    return guard;
+    rejectAsyncResult(validator.method(), target, ReactiveAdapterRegistry.getSharedInstance());
+    validator.rejectAsyncCall();
+    return validator;
   }
 
   Class<?> targetClass() {
@@ -88,7 +88,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
   }
 
   /**
-   * Rejects a result that would be ignored. In Seata, {@code false} requests another attempt.
+ * Rejects an undo or confirm method that returns a value, because the value would be ignored. An author who knows Seata might expect {@code false} to request a retry.
    *
    * @param annotation the method's annotation, such as {@code @Undo}
    */
@@ -125,7 +125,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
     }
   }
 
-  /** Returns the caller for a method that has no inbox or step row. */
+  /** Returns the invoker for a method that runs without a deduplication row in {@code escrow_inbox} or {@code escrow_step}. */
   CommitVerifyingInvoker callWithoutRow() {
     return new CommitVerifyingInvoker(
         DeclaredTransaction.of(this).flatMap(DeclaredTransaction::nameWithoutRow));
@@ -206,8 +206,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
   }
 
   /**
-   * Returns the result of a call. A method that is declared to return {@code Object} passes the
-   * check at startup, so work that it has started is awaited here.
+ * Returns the result of a call, and waits for it if it is a future. The check at startup rejects asynchronous return types, but cannot detect a future from a method that is declared to return {@code Object}.
    *
    * @throws ExecutionException if that work fails
    * @throws IllegalStateException if the result is work that has not started, such as a {@code

@@ -20,31 +20,25 @@ import org.jspecify.annotations.Nullable;
  * @param insertMinimal inserts topic and body only, which needs no privileges on other columns
  * @param insertFull inserts everything except a delivery time
  * @param returning the clause that makes either statement return the id
- * @param wakeMover notifies the server's outbox relay if it is idle
+ * @param notifyRelay notifies the server's outbox relay if it is idle
  * @param checkedNanos the time of the last check that found no idle relay
  */
 record IntakeTable(
     String insertMinimal,
     String insertFull,
     String returning,
-    String wakeMover,
+    String notifyRelay,
     AtomicLong checkedNanos) {
 
-  /**
-   * Matches only the known version of the function, because another version or a modified function
-   * may do more than insert a row.
-   */
+  /** Finds the schema of the function {@code escrowmq_send}. Matches only the known version of the function, because another version or a modified function may do more than insert a row. */
   private static final String FIND =
       "select quote_ident(n.nspname) from pg_proc p join pg_namespace n on n.oid = p.pronamespace"
           + " where p.oid = to_regprocedure('escrowmq_send(text, bytea, text, text, jsonb, text,"
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
 
-  /**
-   * The interval between checks for an idle relay. An active relay stays active for longer than
-   * this after a message.
-   */
-  private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** The interval between checks whether the server's outbox relay, which moves the table's rows to their topics, is idle and must be notified. After moving a row, the relay keeps polling for longer than this interval. */
+  private static final long RELAY_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
 
@@ -53,10 +47,7 @@ record IntakeTable(
 
   private static final int MAX_BODY_BYTES = 4 << 20;
 
-  /**
-   * A directly inserted message must stay within this limit and the next one. Both are so low that
-   * the message meets all limits of {@code escrowmq_send}, whatever characters it contains.
-   */
+  /** The maximum number of headers of a directly inserted message. This limit and {@link #MAX_TEXT_CHARS} are so low that the message meets all limits of {@code escrowmq_send}, whatever characters it contains. */
   private static final int MAX_HEADERS = 10;
 
   private static final int MAX_TEXT_CHARS = 340;
@@ -84,7 +75,7 @@ record IntakeTable(
                 + " %s.escrow_intake_mover m where m.asleep) and"
                 + " current_setting('max_prepared_transactions') = '0'")
             .formatted(schema),
-        new AtomicLong(System.nanoTime() - AWAKE_NS));
+        new AtomicLong(System.nanoTime() - RELAY_CHECK_INTERVAL_NANOS));
   }
 
   /**
@@ -125,7 +116,7 @@ record IntakeTable(
       bind(statement, message);
       statement.executeUpdate();
     }
-    wakeMoverIfNeeded(connection);
+    notifyRelayIfIdle(connection);
   }
 
   /** Inserts a row and returns the message id, which costs the database extra time. */
@@ -135,7 +126,7 @@ record IntakeTable(
       try (ResultSet row = statement.executeQuery()) {
         row.next();
         String id = row.getString(1);
-        wakeMoverIfNeeded(connection);
+        notifyRelayIfIdle(connection);
         return id;
       }
     }
@@ -156,13 +147,13 @@ record IntakeTable(
     }
   }
 
-  private void wakeMoverIfNeeded(Connection connection) throws SQLException {
+  private void notifyRelayIfIdle(Connection connection) throws SQLException {
     long nowNanos = System.nanoTime();
-    if (nowNanos - checkedNanos.get() < AWAKE_NS) {
+    if (nowNanos - checkedNanos.get() < RELAY_CHECK_INTERVAL_NANOS) {
       return;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet called = statement.executeQuery(wakeMover)) {
+        ResultSet called = statement.executeQuery(notifyRelay)) {
       if (!called.next()) {
         checkedNanos.set(nowNanos);
       }

@@ -48,7 +48,7 @@ final class ListenerAttempt {
     return committed;
   }
 
-  /** Runs a part of the call, and keeps the MDC of the innermost part that fails. */
+  /** Runs an interceptor or the listener method. If it fails, records its MDC for the log line of the failure, unless a call nested in it has already recorded one. */
   @Nullable Object run(Callable<@Nullable Object> part) throws Exception {
     try {
       return part.call();

@@ -17,10 +17,10 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  */
 record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
 
-  /** The default for an unordered listener. */
+  /** The number of deliveries before a message of an unordered listener becomes a dead letter, unless the application sets another number. */
   private static final int DEFAULT_MAX_ATTEMPTS = 16;
 
-  /** The maximum that a server returns at once. */
+  /** The maximum number of messages that a server returns for one pull. */
   private static final int MAX_BATCH = 1_024;
 
   private static final int MAX_CONCURRENCY = 1_024;
@@ -89,7 +89,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         defaults.autoStartup());
   }
 
-  /** With an invalid name, a listener would wait forever for a topic that cannot exist. */
+  /** Rejects an invalid topic or group name. A listener would otherwise wait forever for a topic that cannot exist. */
   private static void checkName(String description, String name) {
     rejectIf(
         !NAME.matcher(name).matches(),

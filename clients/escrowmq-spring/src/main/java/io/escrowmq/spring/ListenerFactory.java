@@ -38,7 +38,7 @@ record ListenerFactory(
   }
 
   ListenerContainer container(AnnotatedMethod one, ListenerDefaults defaults) {
-    HandlerMethodValidator guard = HandlerMethodValidator.of(beans, one.bean(), one.method());
+    HandlerMethodValidator validator = HandlerMethodValidator.of(beans, one.bean(), one.method());
     ListenerConfigReader reader = new ListenerConfigReader(this::resolved, defaults);
     ListenerConfig listenerConfig =
         one.listener()
@@ -57,7 +57,7 @@ record ListenerFactory(
         new ListenerInvoker(
             listenerConfig,
             method,
-            transactionalCall(guard, one.once(), method, listenerConfig.group()),
+            transactionalCall(validator, one.once(), method, listenerConfig.group()),
             new ListenerInvoker.Collaborators(
                 observations,
                 template,
@@ -68,13 +68,13 @@ record ListenerFactory(
   }
 
   private ListenerInvoker.TransactionalCall transactionalCall(
-      HandlerMethodValidator guard, boolean once, ListenerMethod method, String group) {
+      HandlerMethodValidator validator, boolean once, ListenerMethod method, String group) {
     OnceInDatabase inbox = once ? database.getIfAvailable() : null;
     if (inbox == null) {
-      CommitVerifyingInvoker unfenced = guard.callWithoutRow();
+      CommitVerifyingInvoker unfenced = validator.callWithoutRow();
       return (messages, attempt) -> unfenced.call(() -> method.call(messages));
     }
-    MethodTransaction transaction = guard.transactionWithRow(inbox);
+    MethodTransaction transaction = validator.transactionWithRow(inbox);
     return (messages, attempt) -> inbox.call(transaction, method, group, messages, attempt);
   }
 

@@ -80,7 +80,7 @@ record ListenerInvoker(
             listenerConfig.group(), messages, () -> invokeChain(messages, attempt, next + 1)));
   }
 
-  /** The method's effects are complete, so a lost reply must not cause a redelivery. */
+  /** Sends the method's result to the requester. A failure is only logged, because the method's effects are already complete and the request must not be redelivered. */
   private void reply(Received message, Object answer) {
     try {
       ListenerReplies.reply(message, collaborators.template().get().converted(answer));
@@ -102,8 +102,7 @@ record ListenerInvoker(
   /**
    * Decides and logs the next step.
    *
-   * @param committed whether the message has taken effect despite the failure. Its dead letter, or
-   *     a notice to its requester, would make the application compensate or repeat that effect
+   * @param committed whether the listener's transaction has committed despite the failure. The message must then neither become a dead letter nor be reported as failed to a requester, because the application would compensate or repeat an effect that has happened
    */
   private Verdict verdict(Received message, Throwable thrown, boolean committed) {
     Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);

@@ -51,7 +51,7 @@ record MessageObservations(ObservationRegistry registry) {
     return observed;
   }
 
-  /** Completes the caller's future last, so that the caller sees the send in the metrics. */
+  /** Stops the observation when the send completes, and then completes the caller's future. In this order, the caller finds the finished send in the metrics. */
   private static <T> void stopWith(
       CompletableFuture<T> result, Observation observation, CompletableFuture<T> observed) {
     CompletableFuture<?> unused =

@@ -123,7 +123,7 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
-  /** Returns false in after-completion callbacks, where nothing can join the transaction. */
+  /** Whether a message can join the current thread's transaction. False in after-completion callbacks, because the transaction has ended by then. */
   private static boolean inTransaction() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive();

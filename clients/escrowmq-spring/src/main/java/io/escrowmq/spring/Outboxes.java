@@ -10,7 +10,7 @@ public final class Outboxes {
 
   private static final Logger log = LoggerFactory.getLogger(Outboxes.class);
 
-  /** Stands for the application in client and group names if the settings name no group. */
+  /** The application's name in client and group names, if the settings name no group. */
   static final String UNNAMED = "application";
 
   private Outboxes() {}

@@ -22,7 +22,7 @@ final class ReactiveTransaction {
     CURRENT.remove();
   }
 
-  /** Returns false in after-completion callbacks. */
+  /** Whether the calling code runs within a reactive transaction. False in after-completion callbacks. */
   static boolean isActive() {
     TransactionContext context = CURRENT.get();
     return context != null

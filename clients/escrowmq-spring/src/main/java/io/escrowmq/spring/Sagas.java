@@ -158,7 +158,7 @@ public class Sagas implements BeanFactoryAware {
   }
 
   /**
-   * Refuses a step that is answered later: the step is undone, and the saga turns back. See {@link
+   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps. See {@link
    * #answer}.
    *
    * @param reason the reason that the saga's end reports

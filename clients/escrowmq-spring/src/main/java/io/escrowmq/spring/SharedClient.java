@@ -46,7 +46,7 @@ final class SharedClient implements AutoCloseable {
     return group;
   }
 
-  /** Throws {@link IllegalStateException} once this is closed. */
+  /** Returns the client, and starts it on first use. Throws {@link IllegalStateException} after {@link #close}. */
   EscrowClient get() {
     EscrowClient running = client;
     return running == null ? start() : running;

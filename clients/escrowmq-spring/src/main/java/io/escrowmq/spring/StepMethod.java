@@ -22,7 +22,7 @@ import org.springframework.util.ReflectionUtils;
  * @param caller verifies the method's own transaction, if the method runs without a step's row
  */
 record StepMethod(
-    HandlerMethodValidator guard, Method method, Method callable, CommitVerifyingInvoker caller) {
+    HandlerMethodValidator validator, Method method, Method callable, CommitVerifyingInvoker caller) {
 
   static StepMethod of(ConfigurableBeanFactory beans, Object bean, Method method) {
     Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
@@ -41,7 +41,7 @@ record StepMethod(
    * @param hasRow true if the step has such a row, but sets {@code transactional = false}
    */
   StepMethod withoutRow(boolean hasRow) {
-    CommitVerifyingInvoker unfenced = guard.callWithoutRow();
+    CommitVerifyingInvoker unfenced = validator.callWithoutRow();
     if (hasRow && unfenced.transactionName().isPresent()) {
       throw new SetupException(
           method
@@ -49,7 +49,7 @@ record StepMethod(
               + " happen twice",
           "Remove transactional = false, or give the method propagation NOT_SUPPORTED.");
     }
-    return new StepMethod(guard, method, callable, unfenced);
+    return new StepMethod(validator, method, callable, unfenced);
   }
 
   /** Returns the types of the parameters that are read from JSON. */
@@ -75,7 +75,7 @@ record StepMethod(
   }
 
   private Type resolved(Type type) {
-    return GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(guard.bean()));
+    return GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(validator.bean()));
   }
 
   /** Calls the method, and rethrows its exception or error unwrapped. */
@@ -89,7 +89,7 @@ record StepMethod(
     }
     try {
       return caller.call(
-          () -> HandlerMethodValidator.invoke(() -> callable.invoke(guard.bean(), arguments)));
+          () -> HandlerMethodValidator.invoke(() -> callable.invoke(validator.bean(), arguments)));
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof Error error) {
         throw error;

@@ -106,8 +106,8 @@ final class StepMethods {
         }
       });
     }
-    undos.values().forEach(undo -> undo.guard().requireVoid("@Undo"));
-    confirmations.values().forEach(confirmation -> confirmation.guard().requireVoid("@Confirm"));
+    undos.values().forEach(undo -> undo.validator().requireVoid("@Undo"));
+    confirmations.values().forEach(confirmation -> confirmation.validator().requireVoid("@Confirm"));
     return steps.keySet().stream().map(name -> declared(name, database)).toList();
   }
 
@@ -121,7 +121,7 @@ final class StepMethods {
     Map<Purpose, MethodTransaction> transactions = new EnumMap<>(Purpose.class);
     if (database.isPresent() && annotation.transactional()) {
       methods.forEach((purpose, it) ->
-          transactions.put(purpose, it.guard().transactionWithRow(database.get())));
+          transactions.put(purpose, it.validator().transactionWithRow(database.get())));
     } else {
       methods.replaceAll((purpose, it) -> it.withoutRow(database.isPresent()));
     }

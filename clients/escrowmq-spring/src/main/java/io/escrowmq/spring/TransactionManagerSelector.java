@@ -23,7 +23,7 @@ record TransactionManagerSelector(
     THIS,
     /** Another database, or a resource of Kafka, JMS or the like. */
     OTHER,
-    /** JTA, or a manager that chains several; this is checked at each delivery. */
+    /** The resource is unknown, as with JTA or a chained manager. Each delivery then checks that its transaction includes the database. */
     PERHAPS
   }
 

@@ -107,8 +107,8 @@ final class TransactionMessages implements TransactionSynchronization {
     // A savepoint that is not in the map was created before the first message was sent.
     Savepoint before = savepoints.getOrDefault(savepoint, new Savepoint(0, 0));
     messages.subList(before.messages(), messages.size()).clear();
-    // The database has also dropped the rows of earlier messages that were held after the
-    // savepoint.
+    // Messages that were sent before the savepoint but held after it must be held again, because
+    // the rollback has also removed their rows.
     heldMessages = before.held();
   }
 
@@ -118,10 +118,7 @@ final class TransactionMessages implements TransactionSynchronization {
     hold();
   }
 
-  /**
-   * From here on, messages can join the transaction only if its manager is registered with {@link
-   * WatchedTransactions}.
-   */
+  /** Records that the before-commit callbacks have run. A message that is sent later can join the transaction only if the transaction manager is registered with {@link WatchedTransactions}. */
   @Override
   public void beforeCompletion() {
     committing = false;

@@ -31,7 +31,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
   public Object postProcessBeforeInitialization(Object bean, String name) {
     if (bean instanceof ConfigurableTransactionManager manager
         && bean instanceof PlatformTransactionManager) {
-      // The existing list may be unmodifiable.
+      // Copy the list of listeners, because it may be unmodifiable.
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
       listeners.add(new ManagerListener(isGlobal(bean.getClass())));
@@ -40,7 +40,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return bean;
   }
 
-  /** Compares by name, because loading the class needs an interface that most applications lack. */
+  /** Whether the class is a JTA transaction manager. Compares class names, because loading {@code JtaTransactionManager} needs the JTA API, which most applications lack. */
   static boolean isGlobal(Class<?> manager) {
     for (Class<?> type = manager; type != null; type = type.getSuperclass()) {
       if (type.getName().equals(JTA)) {
@@ -85,7 +85,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
       }
     }
 
-    /** Runs after all synchronization callbacks, some of whose failures Spring only logs. */
+    /** Notifies the transaction's {@link CurrentTransaction} just before the commit. Spring calls this method after all synchronization callbacks. An exception here causes a rollback, whereas Spring only logs one from {@code beforeCompletion}. */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {

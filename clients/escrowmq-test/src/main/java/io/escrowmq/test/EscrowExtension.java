@@ -38,7 +38,7 @@ final class EscrowExtension
     }
   }
 
-  /** JUnit 5.12 does not close stored resources automatically. */
+  /** Closes the test class's server. JUnit 5.12 does not close an {@link AutoCloseable} in its store automatically. */
   @Override
   public void afterAll(ExtensionContext context) {
     EscrowServer server =

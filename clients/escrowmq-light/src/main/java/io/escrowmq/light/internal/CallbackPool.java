@@ -13,13 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
-/**
- * Completes the futures returned to the application, whose callbacks may block. The futures of one
- * response share one task, because handing each future to a thread costs more than sending its
- * message. Further threads join a task that is slow, so that a blocked callback does not hold up
- * the others: first the pool's threads and then, while the task is stuck, temporary threads.
- * Thread-safe.
- */
+/** Completes the futures returned to the application, whose callbacks may block. One task completes all futures of a response, because a task per future would cost more than sending the message. If that task is slow, the pool's other threads help to complete its futures, so that a blocked callback does not delay the others. If the task still makes no progress, temporary threads help too. Thread-safe. */
 public final class CallbackPool {
 
   /** The interval between checks for slow tasks. */
@@ -65,7 +59,7 @@ public final class CallbackPool {
             TimeUnit.MINUTES);
   }
 
-  /** Returns the number of completions whose task has not started. */
+  /** Returns the number of futures that wait for a pool thread to complete them. */
   public int backlog() {
     return backlog.get();
   }

@@ -75,9 +75,7 @@ public final class PropertyCodec {
     return name.equals(TAG) || name.equals(KEYS) || name.equals(ORDERING_KEY) || !isReserved(name);
   }
 
-  /**
-   * Whether the name is one of the reserved names that applications have never been able to set.
-   */
+  /** Whether the official client rejects the name as a user property. These names are a subset of the {@linkplain #isReserved reserved} names. */
   public static boolean isProtocolName(String name) {
     return PROTOCOL_NAMES.contains(name);
   }

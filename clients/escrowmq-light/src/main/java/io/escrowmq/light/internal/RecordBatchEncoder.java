@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordBatchEncoder {
 
-  /** The room for entries and bodies in one payload. */
+  /** The maximum size of the entries and bodies in one record batch, without its header. */
   static final int MAX_CONTENT_BYTES = RecordBatchFormat.MAX_BYTES - HEADER_BYTES;
 
   private static final int MAX_PAYLOADS = 16;
@@ -38,10 +38,7 @@ public final class RecordBatchEncoder {
   private final MessageIdGenerator ids;
   private int at;
 
-  /**
-   * Counts the room that messages take in one request. Messages that fit together also fit after
-   * some of them are left out.
-   */
+  /** Adds up the encoded size of the messages for one request. If a list of messages fits, every subset of the list fits too, so the list can later be split by queue. */
   static final class RequestSize {
     private int payloads = 1;
     private int entries;

@@ -12,15 +12,13 @@ final class RecordBatchFormat {
   /** The maximum size of a payload, both before and after compression. */
   static final int MAX_BYTES = 64 << 10;
 
-  /** This constant and the next are values of the header's attributes field. */
+  /** The value of the header's attributes field for bodies that are compressed with zlib. */
   static final int CODEC_ZLIB = 1;
 
-  static final int SEQUENTIAL_IDS = 0x8;
+  /** The bit in the header's attributes field that says that the message ids are consecutive. */
+static final int SEQUENTIAL_IDS = 0x8;
 
-  /**
-   * This constant and the next are flags in the two low bits of the varint that holds an entry's
-   * properties length.
-   */
+  /** The flag of an entry that has a timestamp delta. This flag and {@link #HAS_FLAG} are the two low bits of the varint that holds the entry's properties length. */
   static final int HAS_TIME_DELTA = 1;
 
   static final int HAS_FLAG = 2;

@@ -20,7 +20,7 @@ public final class RequestAttempt {
     void onFailure(IOException cause, boolean written);
   }
 
-  /** Null once the frame has been taken, either for writing or to cancel the write. */
+  /** The request's frame. Null once the writer has taken the frame, or the attempt has failed before the write. */
   private final AtomicReference<@Nullable EncodedFrame> unwritten;
 
   private final long sinceNanos;

@@ -41,8 +41,8 @@ public final class SendAccumulator<T extends QueuedSend> {
 
   private final ClientClock clock;
   private final long timeoutNanos;
-  private final Gathering unkeyed = new Gathering();
-  private final Gathering keyed = new Gathering();
+  private final GroupCollector unkeyed = new GroupCollector();
+  private final GroupCollector keyed = new GroupCollector();
   private final Map<String, KeyState<T>> keys = new HashMap<>();
   private final List<SendGroup<T>> ready = new ArrayList<>();
   private volatile boolean batching = true;
@@ -67,14 +67,14 @@ public final class SendAccumulator<T extends QueuedSend> {
     private final ArrayDeque<T> waiting = new ArrayDeque<>(0);
 
     /** The number of this key's sends that have been added to a group and have not finished. */
-    private int released = 1;
+    private int inGroups = 1;
   }
 
   /**
    * The group that is being filled and the groups in flight. There is one instance for messages
    * with an ordering key, and one for messages without.
    */
-  private final class Gathering {
+  private final class GroupCollector {
     private final Queue<SendGroup<T>> unanswered = new ArrayDeque<>();
     private @Nullable SendGroup<T> open;
 
@@ -143,8 +143,8 @@ public final class SendAccumulator<T extends QueuedSend> {
       return Admission.QUEUED;
     }
     if (mayJoin(send)) {
-      gatheringOf(send).add(send);
-      gatheringOf(send).sealIfDue();
+      collectorOf(send).add(send);
+      collectorOf(send).sealIfDue();
     } else {
       sendSingly(send);
     }
@@ -163,10 +163,7 @@ public final class SendAccumulator<T extends QueuedSend> {
     return state.waiting.add(send);
   }
 
-  /**
-   * Whether the send may share a group. A send that has used up more than {@link #MAX_DELAY_NANOS}
-   * of its timeout is sent alone, because a group has the earliest deadline of its sends.
-   */
+  /** Whether the send may share a group with other sends. A send that has already waited for more than {@link #MAX_DELAY_NANOS} is sent alone. A group has the earliest deadline of its sends, so such a send would shorten the timeout of the others. */
   private boolean mayJoin(T send) {
     return batching
         && !send.single
@@ -174,7 +171,7 @@ public final class SendAccumulator<T extends QueuedSend> {
             || send.deadlineNanos - clock.nanos() >= timeoutNanos - MAX_DELAY_NANOS);
   }
 
-  private Gathering gatheringOf(T send) {
+  private GroupCollector collectorOf(T send) {
     return send.orderingKey == null ? unkeyed : keyed;
   }
 
@@ -266,14 +263,14 @@ public final class SendAccumulator<T extends QueuedSend> {
    */
   private static boolean leaveGroup(QueuedSend send) {
     KeyState<?> state = send.keyState;
-    return state != null && --state.released == 0;
+    return state != null && --state.inGroups == 0;
   }
 
   private KeyState<T> stateOf(T send) {
     return Objects.requireNonNull(keys.get(send.orderingKey));
   }
 
-  /** Moves as many of the sends behind {@code last} as possible into one group. */
+  /** Moves the sends that wait for the ordering key of {@code last}, whose request has ended, into one group, as far as they fit. */
   private void release(T last) {
     KeyState<T> state = stateOf(last);
     T first = state.waiting.poll();
@@ -281,7 +278,7 @@ public final class SendAccumulator<T extends QueuedSend> {
       keys.remove(last.orderingKey);
       return;
     }
-    state.released = 1;
+    state.inGroups = 1;
     if (!mayJoin(first)) {
       sendSingly(first);
       return;
@@ -291,17 +288,17 @@ public final class SendAccumulator<T extends QueuedSend> {
         next != null && mayJoin(next) && group.tryAdd(next);
         next = state.waiting.peek()) {
       state.waiting.remove();
-      state.released++;
+      state.inGroups++;
     }
   }
 
   private void end(SendGroup<T> group, List<T> sends) {
-    Gathering gathering = gatheringOf(sends.get(0));
+    GroupCollector collector = collectorOf(sends.get(0));
     group.ended += sends.size();
     if (group.ended == group.sends.size()) {
-      gathering.unanswered.remove(group);
+      collector.unanswered.remove(group);
     }
-    gathering.sealIfDue();
+    collector.sealIfDue();
   }
 
   /**

@@ -78,7 +78,7 @@ final class DriverErrors {
       case ProtocolCodes.NO_TOPIC -> DriverErrorCode.NO_QUEUE;
       case ProtocolCodes.INVALID_FILTER -> DriverErrorCode.BAD_SETTING;
       case ProtocolCodes.NO_GROUP -> DriverErrorCode.NO_GROUP;
-      // The receipt is stale: it does not belong to the message's latest delivery.
+      // The acknowledgement came too late: the message has been delivered again in the meantime.
       case ProtocolCodes.NO_MESSAGE -> DriverErrorCode.TIMED_OUT;
       default -> DriverErrorCode.SERVER_FAILED;
     };

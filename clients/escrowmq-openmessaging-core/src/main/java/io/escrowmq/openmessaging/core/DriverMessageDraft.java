@@ -122,7 +122,7 @@ public final class DriverMessageDraft {
     for (Map.Entry<String, String> property : properties.entrySet()) {
       message = Wire.with(message, property.getKey(), property.getValue());
     }
-    return isForAnyPartition() ? message : Wire.in(message, this::selectPartition);
+    return isForAnyPartition() ? message : Wire.withQueueSelector(message, this::selectPartition);
   }
 
   /** Returns the properties in the wire format. */

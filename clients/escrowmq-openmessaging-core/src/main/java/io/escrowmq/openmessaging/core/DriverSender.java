@@ -35,7 +35,7 @@ public final class DriverSender implements AutoCloseable {
   /** The system flag of a half message. */
   private static final int HALF_MESSAGE_FLAG = 4;
 
-  /** Equals the client's limit on single messages in flight. */
+  /** The limit on atomic batches in flight. It equals the light client's default limit on messages in flight. */
   private static final int MAX_IN_FLIGHT_BATCHES = 8_192;
 
   private final DriverConnection connection;
@@ -64,7 +64,7 @@ public final class DriverSender implements AutoCloseable {
       @Nullable Function<FetchedMessage, Outcome> checks) {
     DriverConnection connection = DriverConnection.open(settings, driverCredentials, group);
     if (checks != null) {
-      connection.wire().answerFor(group, held -> checks.apply(new FetchedMessage(held, "")));
+      connection.wire().answerCheckBacks(group, held -> checks.apply(new FetchedMessage(held, "")));
     }
     return new DriverSender(connection, group);
   }
@@ -128,7 +128,7 @@ public final class DriverSender implements AutoCloseable {
 
   /** Sends messages of one topic asynchronously, as an atomic batch. */
   public CompletableFuture<?> sendAsync(List<DriverMessageDraft> messages) {
-    return translated(messages.get(0), () -> wire.told(batch(messages)));
+    return translated(messages.get(0), () -> wire.onCallbackThread(batch(messages)));
   }
 
   private static <T> CompletableFuture<T> translated(

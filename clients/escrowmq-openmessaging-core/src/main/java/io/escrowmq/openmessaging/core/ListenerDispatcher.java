@@ -9,11 +9,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Polls messages and dispatches them to a listener. One thread polls only as many messages as the
- * free listener calls can take, so that no message waits in a buffer while its lease runs.
- * Thread-safe.
- */
+/** Polls messages and dispatches them to a listener. One thread polls, and fetches only as many messages as the idle listener threads can process at once, so that no message waits in a buffer while its lease runs. Thread-safe. */
 public final class ListenerDispatcher implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerDispatcher.class);
@@ -96,8 +92,8 @@ public final class ListenerDispatcher implements AutoCloseable {
       notifyAll();
     }
     receiver.close();
-    // Release an extra permit to wake the polling thread, which may be waiting for the permit of
-    // the listener that calls this method.
+    // Release an extra permit to wake the polling thread. If a listener calls this method, that
+    // thread may be waiting for the permit that the listener holds.
     freeCalls.release();
     boolean fromListener =
         Thread.currentThread() instanceof ListenerThread listenerThread

@@ -50,10 +50,7 @@ public final class PartitionReader {
     /** The offset of the next message to return to the application. */
     private long next;
 
-    /**
-     * The offset to commit: the application has polled again since it received all earlier
-     * messages.
-     */
+    /** The offset to commit. It is the value that {@code next} had when the application last called poll, because a poll confirms the messages of all earlier polls. */
     private long processed = ConsumerGroupSpec.NO_OFFSET;
 
     private boolean paused;
@@ -75,9 +72,9 @@ public final class PartitionReader {
   /**
    * Joins the consumer group, and returns a task that leaves the group.
    *
-   * @param shares is notified of the partitions assigned to this consumer; must not block
+   * @param listener is notified of the partitions assigned to this consumer; must not block
    */
-  public Runnable join(Collection<SubscriptionFilter> filters, Wire.Shares shares) {
+  public Runnable join(Collection<SubscriptionFilter> filters, Wire.AssignmentListener listener) {
 
     synchronized (lock) {
       consumerGroupSpec =
@@ -85,7 +82,7 @@ public final class PartitionReader {
               consumerGroupSpec.name(), ConsumerGroupSpec.ConsumeMode.POLL, List.copyOf(filters));
       // Discards prefetched messages, which may have been pulled with a different filter.
       cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
-      return connection.wire().join(consumerGroupSpec, shares);
+      return connection.wire().join(consumerGroupSpec, listener);
     }
   }
 

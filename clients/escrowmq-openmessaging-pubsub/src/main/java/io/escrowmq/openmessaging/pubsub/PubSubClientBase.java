@@ -89,7 +89,7 @@ abstract class PubSubClientBase<R> implements Admin {
     }
   }
 
-  /** Takes effect with the next request, including on open connections. */
+  /** Replaces the user and the secret. They apply from the next request on, also on open connections. */
   @Override
   public final void updateCredential(Properties credentials) {
     String user = credentials.getProperty(OMSBuiltinKeys.ACCESS_KEY);

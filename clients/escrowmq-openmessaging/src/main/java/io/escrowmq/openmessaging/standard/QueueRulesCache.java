@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueRulesCache {
 
-  /** The namespaces of the server's key-value settings. */
+  /** The key-value namespace in which the server stores each queue's filter. The next two constants name those of the routes and of the OpenMessaging namespaces. */
   static final String FILTERS = "OPENMESSAGING_FILTERS";
 
   static final String ROUTES = "OPENMESSAGING_ROUTES";

@@ -34,10 +34,7 @@ final class ClientLogInitializer
     }
   }
 
-  /**
-   * Defaults to ERROR, because the client warns about normal events, such as its own shutdown or a
-   * topic without messages.
-   */
+  /** Parses a log level. The default is ERROR, because the official client logs warnings for normal events, such as its own shutdown or a topic without messages. */
   private static LogLevel level(String name) {
     return Arrays.stream(LogLevel.values())
         .filter(level -> level.name().equalsIgnoreCase(name))

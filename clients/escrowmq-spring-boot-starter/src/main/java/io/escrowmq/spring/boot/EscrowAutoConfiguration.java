@@ -179,10 +179,7 @@ public class EscrowAutoConfiguration {
         template::getObject);
   }
 
-  /**
-   * Applies the defaults separately, because the listeners bean is created before settings can be
-   * read.
-   */
+  /** Applies the listener defaults once all singletons exist. {@link EscrowListeners} cannot get them in its constructor, because it is a bean post-processor, which is created before settings are bound. */
   @Bean
   SmartInitializingSingleton escrowListenerDefaults(
       ObjectProvider<EscrowListeners> listeners, EscrowListenerProperties properties) {
@@ -222,7 +219,7 @@ public class EscrowAutoConfiguration {
     return new WatchedTransactions();
   }
 
-  /** Not used with Spring Boot 3.5, whose starter has its own JSON configuration. */
+  /** Converts payloads with Jackson 3. Not used with Spring Boot 3.5, whose starter configures Jackson 2. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class})
   static class WithJackson3 {
@@ -259,7 +256,7 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** Skipped if the application excludes the saga library. */
+  /** The beans for sagas. Skipped if the application excludes the saga library. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
@@ -281,7 +278,7 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** Skipped if the application excludes the streams library. */
+  /** The beans for stream topologies. Skipped if the application excludes the streams library. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Topology.class)
   @EnableConfigurationProperties(EscrowStreamsProperties.class)
@@ -374,7 +371,7 @@ public class EscrowAutoConfiguration {
   @ConditionalOnBean(DataSource.class)
   static class WithDatabase {
 
-    /** Runs after Flyway and Liquibase, which expect to create the first tables. */
+    /** Creates the database bean and, if configured, EscrowMQ's tables. Runs after Flyway and Liquibase, because Flyway refuses to start on a schema that has tables but no migration history. */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(DataSource.class)
@@ -385,7 +382,7 @@ public class EscrowAutoConfiguration {
       return database;
     }
 
-    /** Lazy, so that an application without listeners need not choose a database for them. */
+    /** Creates the bean that commits a listener's effects with its inbox row. The bean is lazy, so that an application with several data sources and no listeners need not mark one as primary. */
     @Bean
     @Lazy
     @ConditionalOnMissingBean

@@ -35,7 +35,7 @@ public final class ResumedTransactions {
     this.outbox = outbox;
   }
 
-  /** Runs when the application is ready, so that startup does not wait for it. */
+  /** Starts answering check-backs. Runs only when the application is ready, so that the database queries do not delay the startup. */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
     outbox.ifAvailable(Outbox::resume);

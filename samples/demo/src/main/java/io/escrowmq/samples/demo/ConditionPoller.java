@@ -6,10 +6,7 @@ import java.util.function.BooleanSupplier;
 /** Polls a condition until it holds or a timeout expires. */
 public final class ConditionPoller {
 
-  /**
-   * The default timeout. It is shorter than the grace period in the streams demo, so that the demo
-   * fails before a payment could count as late.
-   */
+  /** The default timeout. It is shorter than the grace period of the streams demo's window, so that a stalled demo reports the stall, and not missing alerts for payments that were dropped as late. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
   private static final long POLL_INTERVAL_MS = 100;

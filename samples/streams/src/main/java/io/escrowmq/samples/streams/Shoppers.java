@@ -36,7 +36,7 @@ public final class Shoppers {
 
   private final EscrowClient client;
 
-  /** Starts a minute in the past, so that alerts appear immediately. */
+  /** The time of the next payment. The first payment is a minute in the past, so that alerts appear immediately. */
   private Instant next = Instant.now().truncatedTo(ChronoUnit.MILLIS).minusSeconds(60);
 
   public Shoppers(EscrowClient client) {
@@ -61,7 +61,7 @@ public final class Shoppers {
     return "customer-" + customer;
   }
 
-  /** Uses a range of phone numbers that is reserved for fiction. */
+  /** Creates a customer, with a phone number from a range that is reserved for fiction. */
   private static Customer customer(int number) {
     return new Customer(String.format(Locale.ROOT, "+44 7700 900%03d", number));
   }

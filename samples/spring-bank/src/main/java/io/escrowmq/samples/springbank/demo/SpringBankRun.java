@@ -60,9 +60,7 @@ final class SpringBankRun implements DemoCommand.Run {
     }
   }
 
-  /**
-   * Synchronized with {@link #close}, which would otherwise leave newly started processes running.
-   */
+  /** Starts the server and the databases. Synchronized, so that a concurrent {@link #close} waits and then stops these processes too. */
   private synchronized BankEnvironment start() throws SQLException {
     out.println("Starting a server and two banks.");
     BankEnvironment started = BankEnvironment.start(options, folder);

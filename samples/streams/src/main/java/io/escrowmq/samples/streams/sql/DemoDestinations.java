@@ -68,7 +68,7 @@ final class DemoDestinations implements AutoCloseable {
     return "--escrowmq.jobs.destinations-file=" + file;
   }
 
-  /** A web hook is called at least once, so the receiver keeps one alert for each id. */
+  /** Handles a call of the web hook. Deliveries may be repeated, so only one alert is kept for each {@code webhook-id}. */
   private void receive(HttpExchange exchange) throws IOException {
     try (exchange) {
       String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);

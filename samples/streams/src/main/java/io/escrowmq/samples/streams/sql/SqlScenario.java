@@ -133,7 +133,7 @@ final class SqlScenario implements AutoCloseable {
         .contains(false);
   }
 
-  /** The destinations drop repeated ids and keys, so they would hide some duplicates in a topic. */
+  /** Whether a topic has exactly the expected number of messages. The topic is checked directly, because the destinations drop repeated ids and keys, and so would hide duplicates. */
   private boolean hasMessages(String topic, int expected) {
     List<String> queries =
         servers.size() == 1
@@ -184,7 +184,7 @@ final class SqlScenario implements AutoCloseable {
     return surplus.isEmpty();
   }
 
-  /** Each revision has another filter, which lets every row of the demo pass. */
+  /** Creates or updates both jobs. Each update adds a different filter that lets every row pass, so the script changes and its results do not. */
   private void applyScripts() throws IOException, InterruptedException {
     revision++;
     for (String job : JOBS) {
