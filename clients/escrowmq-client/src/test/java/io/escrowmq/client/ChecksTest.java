@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Answers to the server's questions, and what response codes mean. */
+/** Tests the answers to check-backs, and the mapping of response codes to exception kinds. */
 final class ChecksTest {
 
   @ParameterizedTest

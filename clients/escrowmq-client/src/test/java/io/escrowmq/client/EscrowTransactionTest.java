@@ -11,7 +11,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.junit.jupiter.api.Test;
 
-/** What a transaction asks of which broker, and what is left to do when something fails. */
+/** Tests which requests a transaction sends to which broker, and which calls remain possible after a failure. */
 final class EscrowTransactionTest {
 
   private final ScriptedBroker brokers =
@@ -224,12 +224,12 @@ final class EscrowTransactionTest {
     return new Message(topic, "body".getBytes(UTF_8));
   }
 
-  /** The broker of a key, of a and b. */
+  /** Returns the broker, "a" or "b", that holds the transaction with this key. */
   private static String homeOf(String key) {
     return Math.floorMod(key.hashCode(), 2) == 0 ? "a" : "b";
   }
 
-  /** An ordering key whose queue is on the broker. */
+  /** Returns an ordering key whose queue is on the given broker. */
   private static String keyOf(String broker) {
     for (int i = 0; ; i++) {
       String key = "account-" + i;

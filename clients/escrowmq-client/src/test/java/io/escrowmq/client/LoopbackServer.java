@@ -23,10 +23,7 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 
-/**
- * A name server and a broker on one real socket of the loopback interface. What is asked about
- * transactions it answers as told, well or badly; without being told it succeeds. Thread-safe.
- */
+/** A fake name server and broker on one loopback socket. Transaction requests get the responses that the test has scripted with {@link #then}, and otherwise succeed. Thread-safe. */
 final class LoopbackServer implements AutoCloseable {
 
   static final String TOPIC = "debits";
@@ -39,21 +36,21 @@ final class LoopbackServer implements AutoCloseable {
 
   private final ServerSocket listening;
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
-  private final Queue<Manner> script = new ConcurrentLinkedQueue<>();
+  private final Queue<RequestHandler> script = new ConcurrentLinkedQueue<>();
   private final List<RemotingCommand> requests = new CopyOnWriteArrayList<>();
   private final List<String> lookUps = new CopyOnWriteArrayList<>();
   private final Set<Integer> usedPorts = ConcurrentHashMap.newKeySet();
   private volatile String brokerAddress;
   private volatile boolean closed;
 
-  /** How one request is dealt with. */
+  /** The scripted handling of one request. */
   @FunctionalInterface
-  interface Manner {
-    void treat(RemotingCommand request, Line line) throws IOException;
+  interface RequestHandler {
+    void treat(RemotingCommand request, ClientConnection line) throws IOException;
   }
 
-  /** A connection. */
-  record Line(Socket socket) {
+  /** A client's connection to this server. */
+  record ClientConnection(Socket socket) {
 
     /** Sends the bytes as they are. */
     void send(byte[] bytes) throws IOException {
@@ -72,11 +69,7 @@ final class LoopbackServer implements AutoCloseable {
     this(0);
   }
 
-  /**
-   * A server.
-   *
-   * @param port 0 for a free one
-   */
+  /** Starts a server on the given port, or on a free port if it is 0. */
   LoopbackServer(int port) {
     try {
       listening = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -95,37 +88,37 @@ final class LoopbackServer implements AutoCloseable {
     return listening.getLocalPort();
   }
 
-  /** The next requests about transactions are treated so, one after the other. */
-  LoopbackServer then(Manner... manners) {
-    script.addAll(List.of(manners));
+  /** Scripts the handling of the next transaction requests, one for each argument. */
+  LoopbackServer then(RequestHandler... handlers) {
+    script.addAll(List.of(handlers));
     return this;
   }
 
-  /** From now on the route leads there. */
+  /** Makes further route responses give the other server as the broker's address. */
   void move(LoopbackServer other) {
     brokerAddress = other.address();
   }
 
-  /** What was asked about transactions. */
+  /** Returns the transaction requests received so far. */
   List<RemotingCommand> requests() {
     return requests;
   }
 
-  /** The topics whose routes were asked for. */
+  /** Returns the topics of the route lookups received so far. */
   List<String> lookUps() {
     return lookUps;
   }
 
-  /** On how many connections requests about transactions came. */
+  /** Returns the number of connections on which transaction requests have arrived. */
   int connectionsUsed() {
     return usedPorts.size();
   }
 
-  static Manner answer(int code) {
+  static RequestHandler answer(int code) {
     return (request, line) -> line.send(bytes(response(request, code, "told so")));
   }
 
-  static Manner answerBy(String name) {
+  static RequestHandler answerBy(String name) {
     return (request, line) -> {
       RemotingCommand response = response(request, ResponseCode.SUCCESS, "");
       response.addExtField(ANSWERED_BY, name);
@@ -134,16 +127,16 @@ final class LoopbackServer implements AutoCloseable {
     };
   }
 
-  static Manner silence() {
+  static RequestHandler silence() {
     return (request, line) -> {};
   }
 
-  static Manner hangUp() {
+  static RequestHandler hangUp() {
     return (request, line) -> line.hangUp();
   }
 
-  /** Half an answer, then the end of the connection. */
-  static Manner tear() {
+  /** Sends part of a response, and then closes the connection. */
+  static RequestHandler tear() {
     return (request, line) -> {
       byte[] whole = bytes(response(request, ResponseCode.SUCCESS, ""));
       line.send(java.util.Arrays.copyOf(whole, whole.length / 2));
@@ -151,8 +144,8 @@ final class LoopbackServer implements AutoCloseable {
     };
   }
 
-  /** Bytes of another protocol. */
-  static Manner babble() {
+  /** Responds with bytes of another protocol. */
+  static RequestHandler babble() {
     return (request, line) -> line.send("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
   }
 
@@ -199,7 +192,7 @@ final class LoopbackServer implements AutoCloseable {
   }
 
   private void serve(Socket socket) {
-    Line line = new Line(socket);
+    ClientConnection line = new ClientConnection(socket);
     try (DataInputStream in = new DataInputStream(socket.getInputStream())) {
       while (true) {
         byte[] frame = new byte[in.readInt()];
@@ -211,7 +204,7 @@ final class LoopbackServer implements AutoCloseable {
     }
   }
 
-  private void treat(RemotingCommand request, Line line) throws IOException {
+  private void treat(RemotingCommand request, ClientConnection line) throws IOException {
     if (request.getCode() == ROUTE_REQUEST) {
       line.send(bytes(route(request)));
     } else if (request.getCode() < FIRST_OWN_CODE) {
@@ -219,7 +212,7 @@ final class LoopbackServer implements AutoCloseable {
     } else {
       requests.add(request);
       usedPorts.add(line.socket().getPort());
-      Manner manner = script.poll();
+      RequestHandler manner = script.poll();
       (manner == null ? answerBy(address()) : manner).treat(request, line);
     }
   }

@@ -7,7 +7,7 @@ import static io.escrowmq.client.LoopbackServer.silence;
 import static io.escrowmq.client.LoopbackServer.tear;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.client.LoopbackServer.Manner;
+import io.escrowmq.client.LoopbackServer.RequestHandler;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outcome;
@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Late answers, lost connections and closing, for both clients: each commits a transaction, and the
- * server treats that decision as the test says.
- */
+/** Tests late responses, lost connections and closing, with both the light client and {@code escrowmq-client}. Each client commits a transaction, and the test scripts how the server handles the commit request. */
 @Timeout(120)
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
@@ -42,7 +39,7 @@ final class MissingAnswersIT {
 
   private final LoopbackServer server = new LoopbackServer();
 
-  /** Says how it ended, in the words that both clients have for it. */
+  /** Commits a transaction, and returns the result as a text that is the same for both clients. */
   private final Supplier<String> commit;
 
   private final Runnable close;
@@ -108,7 +105,7 @@ final class MissingAnswersIT {
 
   @Test
   void aConnectionThatDiesBeforeTheAnswerIsReplaced() {
-    for (Manner death : List.of(hangUp(), tear(), babble())) {
+    for (RequestHandler death : List.of(hangUp(), tear(), babble())) {
       int connections = server.connectionsUsed();
       server.then(death);
 
@@ -135,12 +132,12 @@ final class MissingAnswersIT {
   @Test
   void aBrokerThatMovedIsFollowed() {
     try (LoopbackServer other = new LoopbackServer()) {
-      Manner moved =
+      RequestHandler moved =
           (request, line) -> {
             server.move(other);
             answer(14).treat(request, line);
           };
-      server.then(Collections.nCopies(20, moved).toArray(Manner[]::new));
+      server.then(Collections.nCopies(20, moved).toArray(RequestHandler[]::new));
 
       assertThat(commit.get()).isEqualTo(COMMITTED);
       assertThat(other.requests()).hasSize(1);

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.client.EscrowException.Kind;
-import io.escrowmq.client.LoopbackServer.Manner;
+import io.escrowmq.client.LoopbackServer.RequestHandler;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The official client's connections to a real socket that misbehaves. */
+/** Tests the transport over the official client's connections, against a server that misbehaves. */
 @Timeout(300)
 final class ProducerTransportIT {
 
@@ -39,14 +39,10 @@ final class ProducerTransportIT {
   private static final Duration FOREVER = Duration.ofDays(1);
   private static final int SHORT_MS = 1_000;
 
-  /** Longer than a test may take: where it is used, nothing may wait for it. */
+  /** A timeout longer than a test may take, for tests that must finish without waiting for a timeout. */
   private static final int LONG_MS = 600_000;
 
-  /**
-   * What a connection's death may cost: the official client 5.5.0 ends the requests of a dead
-   * connection at once, except when another of its threads has replaced that connection before the
-   * death was dealt with. Then they wait until their time is over.
-   */
+  /** The longest wait after a connection has closed. The official client 5.5.0 fails the requests of a closed connection at once, unless another of its threads has already replaced that connection. In that case, the requests wait for their timeout. */
   private static final int MISSED_DEATH_MS = 5_000;
 
   private static final AtomicInteger names = new AtomicInteger();
@@ -130,13 +126,13 @@ final class ProducerTransportIT {
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.REFUSED));
   }
 
-  /** Whoever commits has locks in a database. */
+  /** The retries must end in time, because a committing application holds database locks. */
   @Test
   void patienceEndsTheTries() {
     ProducerTransport hurried =
         new ProducerTransport(producer, LONG_MS, 1_000, Duration.ofMillis(300));
     hurried.queues("debits");
-    server.then(Collections.nCopies(1_000, answer(2)).toArray(Manner[]::new));
+    server.then(Collections.nCopies(1_000, answer(2)).toArray(RequestHandler[]::new));
 
     long beginNanos = System.nanoTime();
     assertUnknown(() -> call(hurried)).hasMessageContaining("times; last error: 2: told so");

@@ -9,7 +9,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
-/** Brokers that write down what they are asked, and answer or fail as the test wants. */
+/** A fake transport that records requests, and succeeds or fails as the test has configured. */
 final class ScriptedBroker implements TransactionTransport {
 
   static final String ID = "0123456789abcdef0123456789abcdef";
@@ -20,7 +20,7 @@ final class ScriptedBroker implements TransactionTransport {
   final List<String> lookUps = new ArrayList<>();
   private boolean opensByAdding;
 
-  /** A request. */
+  /** A recorded request. */
   record Call(String broker, String topic, int code, Map<String, String> fields) {
     String field(String name) {
       return fields.getOrDefault(name, "");
@@ -34,7 +34,7 @@ final class ScriptedBroker implements TransactionTransport {
     return this;
   }
 
-  /** As servers do that begin a transaction with its first message. */
+  /** Makes the brokers open a transaction implicitly with its first message. */
   ScriptedBroker opensByAdding() {
     opensByAdding = true;
     return this;
@@ -45,12 +45,12 @@ final class ScriptedBroker implements TransactionTransport {
     return opensByAdding;
   }
 
-  /** From now on requests with the code fail. */
+  /** Makes all further requests with this code fail. */
   void fail(int code, EscrowException.Kind kind) {
     failures.put(code, kind);
   }
 
-  /** From now on everything succeeds. */
+  /** Makes all further requests succeed. */
   void recover() {
     failures.clear();
   }

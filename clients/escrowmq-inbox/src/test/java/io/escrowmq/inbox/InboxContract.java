@@ -38,10 +38,7 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-/**
- * Effects happen once, whatever comes twice and whoever dies in between. Extended for each
- * database.
- */
+/** Tests that effects happen once, despite duplicate deliveries and crashes. Extended for each database. */
 @SuppressWarnings("deprecation") // The calls of the first release go on working.
 abstract class InboxContract {
 
@@ -49,10 +46,10 @@ abstract class InboxContract {
 
   private final Inbox inbox = Inbox.create();
 
-  /** A database that nobody else uses. */
+  /** Returns a new, empty database. */
   abstract DataSource empty() throws SQLException;
 
-  /** What the database calls itself. */
+  /** Returns the database's JDBC product name. */
   abstract String product();
 
   private DataSource fresh() throws SQLException {
@@ -64,7 +61,7 @@ abstract class InboxContract {
     return source;
   }
 
-  /** Three deliveries of one step: the first rolls back while two wait for it. */
+  
   @Test
   void onceEachPassesOnlyNewMessagesAndRollsBackAfterAFailure() throws Exception {
     byte[] content = {1};
@@ -95,8 +92,8 @@ abstract class InboxContract {
     assertThat(processed).containsExactly("a", "b", "0", "c");
   }
 
-  @Test
-  void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
+  /** Three deliveries of one step: the first rolls back while the other two wait for its row. */
+@Test void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
     DataSource steps = empty();
     for (String command : Fence.ddl(product()).strip().split(";", 0)) {
       run(steps, command);
@@ -132,9 +129,7 @@ abstract class InboxContract {
     assertThat(fence.clean(steps, Duration.ofHours(-1))).isOne();
   }
 
-  /**
-   * When the row that two wait for vanishes, InnoDB may end one of them; its command comes again.
-   */
+  /** Returns the attempt's result, and repeats the attempt after a deadlock. If two transactions wait for an inserted row that is then rolled back, InnoDB may abort one of them. */
   private static Fence.Row afterDeadlock(Future<Fence.Row> attempt, Callable<Fence.Row> again)
       throws Exception {
     try {
@@ -145,7 +140,7 @@ abstract class InboxContract {
     }
   }
 
-  /** What migration tools find on the class path; they may run it again. */
+  /** Tests the script that migration tools find on the class path. They may run the script more than once. */
   @Test
   void theScriptForFlywayMakesBothTables() throws Exception {
     DataSource source = empty();
@@ -428,7 +423,7 @@ abstract class InboxContract {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** One delivery; a crash loses the connection between the effects and the commit. */
+  /** Processes one delivery. A simulated crash closes the connection between the effects and the commit. */
   private void deliver(DataSource source, String key, String worker, boolean crash)
       throws SQLException {
     try (Connection connection = source.getConnection()) {

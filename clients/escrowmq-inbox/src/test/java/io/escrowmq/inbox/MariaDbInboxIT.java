@@ -29,7 +29,7 @@ class MariaDbInboxIT extends InboxContract {
     mariadb.close();
   }
 
-  /** The first release made texts of the keys, which are equal if only trailing blanks differ. */
+  /** The first release stored keys as text, so keys that differed only in trailing spaces compared as equal. */
   @Test
   void aTableThatTakesOneKeyForAnotherSaysSo() throws Exception {
     DataSource source = empty();

@@ -17,13 +17,13 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One answer about each transaction, whoever comes first. Extended for each database. */
+/** Tests that the journal gives one final outcome per transaction, whether the commit or the check-back comes first. Extended for each database. */
 abstract class JournalContract {
 
   private final Journal journal = Journal.create();
   private DataSource source;
 
-  /** A database that nobody else uses. */
+  /** Returns a new, empty database. */
   abstract DataSource empty() throws SQLException;
 
   static DataSource connectingTo(String url) {
@@ -87,7 +87,7 @@ abstract class JournalContract {
     assertThat(journal.hasCommitted(source, "late")).contains(false);
   }
 
-  /** The answer waits for the transaction, but not for ever: then there is none. */
+  /** A check-back waits for the committing transaction, and reports no outcome if the wait times out. */
   @Test
   void aTransactionThatIsCommittingIsWaitedFor() throws Exception {
     try (Connection connection = transaction()) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.light.ScriptedServer.Asked;
+import io.escrowmq.light.ScriptedServer.ReceivedRequest;
 import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a sender does with a broker that accepts record batches. */
+/** Tests sending to a broker that accepts record batches. */
 @Timeout(60)
 final class BatchSendingTest {
 
@@ -53,26 +53,26 @@ final class BatchSendingTest {
         .kind();
   }
 
-  private static List<MessageView> messagesOf(Asked batch) {
+  private static List<MessageView> messagesOf(ReceivedRequest batch) {
     return Envelopes.messagesOf(batch.frame().body(), batch.frame().number("bornTimestamp"));
   }
 
-  private static List<String> textsOf(Asked batch) {
+  private static List<String> textsOf(ReceivedRequest batch) {
     return messagesOf(batch).stream().map(it -> new String(it.copyBody(), UTF_8)).toList();
   }
 
-  private Asked nextBatch() throws InterruptedException {
+  private ReceivedRequest nextBatch() throws InterruptedException {
     return server.next(ProtocolCodes.SEND_RECORD_BATCHES);
   }
 
-  private Asked nextSingle() throws InterruptedException {
+  private ReceivedRequest nextSingle() throws InterruptedException {
     return server.next(ProtocolCodes.SEND);
   }
 
   /** Sends messages while two requests are unanswered, and then answers these requests. */
   private List<CompletableFuture<Sent>> gather(String... texts) throws InterruptedException {
     List<CompletableFuture<Sent>> ahead = List.of(client.sendAsync(ORDER), client.sendAsync(ORDER));
-    List<Asked> unanswered = List.of(nextSingle(), nextSingle());
+    List<ReceivedRequest> unanswered = List.of(nextSingle(), nextSingle());
     List<CompletableFuture<Sent>> all =
         Stream.of(texts).map(text -> client.sendAsync(Outgoing.to("orders", text))).toList();
     unanswered.forEach(request -> request.stored(0));
@@ -86,7 +86,7 @@ final class BatchSendingTest {
         .toList();
   }
 
-  private void hangUp(Asked request) throws IOException {
+  private void hangUp(ReceivedRequest request) throws IOException {
     request.hangUp();
     clock.advance(Duration.ofMillis(100));
   }
@@ -94,7 +94,7 @@ final class BatchSendingTest {
   @Test
   void sendsBehindTwoUnansweredRequestsShareOne() throws Exception {
     List<CompletableFuture<Sent>> all = gather("a", "b", "c");
-    Asked batch = nextBatch();
+    ReceivedRequest batch = nextBatch();
     batch.stored(40);
 
     assertThat(textsOf(batch)).containsExactly("a", "b", "c");
@@ -107,9 +107,9 @@ final class BatchSendingTest {
   @Test
   void aBatchInDoubtIsRepeatedUnchanged() throws Exception {
     List<CompletableFuture<Sent>> all = gather("a", "b");
-    Asked first = nextBatch();
+    ReceivedRequest first = nextBatch();
     hangUp(first);
-    Asked second = nextBatch();
+    ReceivedRequest second = nextBatch();
     second.stored(7);
 
     assertThat(first.field("repeated")).isEqualTo("false");
@@ -122,7 +122,7 @@ final class BatchSendingTest {
   @Test
   void aFailedHeartbeatDoesNotSplitABatchInDoubt() throws Exception {
     List<CompletableFuture<Sent>> all = gather("a", "b");
-    Asked first = nextBatch();
+    ReceivedRequest first = nextBatch();
     server.failHeartbeats();
     hangUp(first);
     nextBatch().stored(7);
@@ -166,7 +166,7 @@ final class BatchSendingTest {
   void eachMessageOfARefusedBatchGetsItsOwnOutcome() throws Exception {
     List<CompletableFuture<Sent>> all = gather("good", "bad");
     nextBatch().answer(ProtocolCodes.MESSAGE_ILLEGAL);
-    Asked good = nextSingle();
+    ReceivedRequest good = nextSingle();
     good.stored(3);
     nextSingle().answer(ProtocolCodes.MESSAGE_ILLEGAL);
 
@@ -178,12 +178,12 @@ final class BatchSendingTest {
   @Test
   void aBatchInDoubtGoesToAnOlderServerAsRepeatedSinglesWithTheSameIds() throws Exception {
     List<CompletableFuture<Sent>> all = gather("a", "b");
-    Asked batch = nextBatch();
+    ReceivedRequest batch = nextBatch();
     server.acceptsRecordBatches(false);
     hangUp(batch);
 
     for (MessageView message : messagesOf(batch)) {
-      Asked single = nextSingle();
+      ReceivedRequest single = nextSingle();
       assertThat(single.field("repeated")).isEqualTo("true");
       assertThat(single.field("properties")).contains(message.stored().id());
       assertThat(single.frame().number("bornTimestamp")).isEqualTo(message.bornMs());
@@ -208,10 +208,10 @@ final class BatchSendingTest {
     try (ScriptedServer other = new ScriptedServer()) {
       other.acceptsRecordBatches(true);
       List<CompletableFuture<Sent>> all = gather("a", "b");
-      Asked first = nextBatch();
+      ReceivedRequest first = nextBatch();
       server.routesTo(Map.of("a", other));
       client.clientContext().topicRouteCache().query("orders").join();
-      Asked moved = other.next(ProtocolCodes.SEND_RECORD_BATCHES);
+      ReceivedRequest moved = other.next(ProtocolCodes.SEND_RECORD_BATCHES);
       moved.answer(ProtocolCodes.BUSY);
       other.next(ProtocolCodes.SEND_RECORD_BATCHES).stored(1);
 
@@ -229,11 +229,11 @@ final class BatchSendingTest {
 
     nextSingle().stored(0);
     nextBatch().answer(ProtocolCodes.BUSY);
-    Asked again = nextBatch();
+    ReceivedRequest again = nextBatch();
     again.stored(1);
-    Asked single = nextSingle();
+    ReceivedRequest single = nextSingle();
     single.stored(0);
-    Asked rest = nextBatch();
+    ReceivedRequest rest = nextBatch();
     rest.stored(3);
 
     assertThat(textsOf(again)).containsExactly("2", "3");
@@ -272,7 +272,7 @@ final class BatchSendingTest {
     client = EscrowClient.at(server.address()).clock(clock).compressBatches(true).start();
     String text = "coffee ".repeat(500);
     CompletableFuture<Sent> sent = client.sendAsync(Outgoing.to("orders", text));
-    Asked batch = nextBatch();
+    ReceivedRequest batch = nextBatch();
     batch.stored(2);
 
     assertThat(batch.frame().body().remaining()).isLessThan(200);

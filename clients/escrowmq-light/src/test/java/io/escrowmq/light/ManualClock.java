@@ -14,7 +14,7 @@ final class ManualClock implements ClientClock {
   private final AtomicLong nanos = new AtomicLong();
   private final Random random = new Random(1);
 
-  /** The client notices expired timeouts at its next periodic check. */
+  /** Advances the clock. The client notices expired timeouts at its next periodic check. */
   void advance(Duration time) {
     nanos.addAndGet(time.toNanos());
   }

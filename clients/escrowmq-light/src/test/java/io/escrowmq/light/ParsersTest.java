@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written is read again, and damaged bytes give an error that was foreseen. */
+/** Tests that encoded values decode to the same values, and that damaged bytes cause the documented exception. */
 final class ParsersTest {
 
   private static final int ROUNDS = 2_000;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a listener's client tells the broker, and when. */
+/** Tests which requests a subscription sends to the broker, and when. */
 @Timeout(60)
 final class ReceivingTest {
 
@@ -78,18 +78,18 @@ final class ReceivingTest {
     server.next(ProtocolCodes.NOTIFICATION);
   }
 
-  private static JsonElement entryOf(ScriptedServer.Asked acknowledgement) {
+  private static JsonElement entryOf(ScriptedServer.ReceivedRequest acknowledgement) {
     return acknowledgement.frame().jsonElement().get("acks").items().get(0);
   }
 
   @Test
   void aDamagedRecordBatchIsPulledAgainUnpacked() throws Exception {
     client.listen(ORDERS.broadcast(), message -> begun.add(message.text()));
-    ScriptedServer.Asked first = nextPullOfQueueZero();
+    ScriptedServer.ReceivedRequest first = nextPullOfQueueZero();
     byte[] damaged = Envelopes.around(ByteBuffer.allocate(40), 5, 0);
     damaged[100] ^= 1;
     first.answer(ProtocolCodes.SUCCESS, damaged, "nextBeginOffset", "6");
-    ScriptedServer.Asked second = nextPullOfQueueZero();
+    ScriptedServer.ReceivedRequest second = nextPullOfQueueZero();
     second.answer(ProtocolCodes.SUCCESS, ScriptedServer.message(5, "a"), "nextBeginOffset", "6");
 
     assertThat(first.field("recordBatches")).isEqualTo("true");
@@ -122,7 +122,7 @@ final class ReceivingTest {
         .containsExactlyElementsOf(IntStream.range(5, 46).mapToObj(Integer::toString).toList());
   }
 
-  private static void answerWithOffsets(ScriptedServer.Asked pull, int from, int to) {
+  private static void answerWithOffsets(ScriptedServer.ReceivedRequest pull, int from, int to) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int offset = from; offset < to; offset++) {
       all.writeBytes(ScriptedServer.message(offset, "" + offset));
@@ -130,10 +130,10 @@ final class ReceivingTest {
     pull.answer(ProtocolCodes.SUCCESS, all.toByteArray(), "nextBeginOffset", "" + to);
   }
 
-  /** Answers the requests for a broadcast's start offsets on the way. */
-  private ScriptedServer.Asked nextPullOfQueueZero() throws InterruptedException {
+  /** Returns the next pull of queue 0, and responds to the preceding requests for a broadcast's start offsets. */
+  private ScriptedServer.ReceivedRequest nextPullOfQueueZero() throws InterruptedException {
     while (true) {
-      ScriptedServer.Asked request = server.next();
+      ScriptedServer.ReceivedRequest request = server.next();
       if (request.frame().code() != ProtocolCodes.PULL) {
         request.answer(ProtocolCodes.SUCCESS, "offset", "5");
       } else if (request.field("queueId").equals("0")) {
@@ -145,7 +145,7 @@ final class ReceivingTest {
   @Test
   void itWaitsByANotificationAndNeverInAPop() throws Exception {
     client.listen(ORDERS, this::work);
-    ScriptedServer.Asked pop = server.next(ProtocolCodes.POP);
+    ScriptedServer.ReceivedRequest pop = server.next(ProtocolCodes.POP);
     pop.answer(ProtocolCodes.POLLING_TIMEOUT);
     server.next(ProtocolCodes.NOTIFICATION).answer(ProtocolCodes.SUCCESS, "hasMsg", "true");
     hand(60_000, "a");
@@ -175,8 +175,8 @@ final class ReceivingTest {
     assertThat(begun).containsExactly("bad");
   }
 
-  private ScriptedServer.Asked nextBesidesNotifications(int code) throws InterruptedException {
-    ScriptedServer.Asked next = server.next();
+  private ScriptedServer.ReceivedRequest nextBesidesNotifications(int code) throws InterruptedException {
+    ScriptedServer.ReceivedRequest next = server.next();
     if (next.frame().code() == ProtocolCodes.NOTIFICATION) {
       return server.next(code);
     }
@@ -188,14 +188,14 @@ final class ReceivingTest {
   void aGroupThatUsesBothModesIsReportedUntilTheBrokerStopsReportingIt() throws Exception {
     server.reportsMixedModes("orders");
     Subscription subscription = client.listen(ORDERS, this::work);
-    ScriptedServer.Asked pop = server.next(ProtocolCodes.POP);
+    ScriptedServer.ReceivedRequest pop = server.next(ProtocolCodes.POP);
     assertThat(subscription.lastError().orElseThrow())
         .hasMessageContaining("group billing reads orders both by POP and by queue");
 
     server.reportsMixedModes("");
     pop.answer(ProtocolCodes.POLLING_TIMEOUT);
     for (int i = 0; i < 3; i++) {
-      ScriptedServer.Asked notification = server.next(ProtocolCodes.NOTIFICATION);
+      ScriptedServer.ReceivedRequest notification = server.next(ProtocolCodes.NOTIFICATION);
       clock.advance(Duration.ofSeconds(10));
       notification.answer(ProtocolCodes.SUCCESS, "hasMsg", "true");
       server.next(ProtocolCodes.POP).answer(ProtocolCodes.POLLING_TIMEOUT);
@@ -220,7 +220,7 @@ final class ReceivingTest {
     hand(60_000, "slow");
     assertThat(begun.take()).isEqualTo("slow");
     clock.advance(Duration.ofMillis(500));
-    ScriptedServer.Asked renewal = server.next(ProtocolCodes.CHANGE_LEASE);
+    ScriptedServer.ReceivedRequest renewal = server.next(ProtocolCodes.CHANGE_LEASE);
     mayEnd.release();
     Awaitility.await().until(() -> mayEnd.availablePermits() == 0);
     renewal.answer(ProtocolCodes.SUCCESS, lease(2, 60_000));
@@ -243,7 +243,7 @@ final class ReceivingTest {
     client.listen(ORDERS, this::work);
     hand(60_000, "a", "b", "c", "last");
     mayEnd.release();
-    ScriptedServer.Asked first = server.next(ProtocolCodes.ACKNOWLEDGE);
+    ScriptedServer.ReceivedRequest first = server.next(ProtocolCodes.ACKNOWLEDGE);
     mayEnd.release(2);
     Awaitility.await().until(() -> begun.size() == 4);
     first.answer(ProtocolCodes.SUCCESS);
@@ -271,7 +271,7 @@ final class ReceivingTest {
     mayEnd.release();
 
     server.next(ProtocolCodes.SEND).stored(0);
-    ScriptedServer.Asked acknowledgement = server.next(ProtocolCodes.ACKNOWLEDGE);
+    ScriptedServer.ReceivedRequest acknowledgement = server.next(ProtocolCodes.ACKNOWLEDGE);
     assertThat(closing.isAlive()).isTrue();
     acknowledgement.answer(ProtocolCodes.SUCCESS);
     closing.join();
@@ -316,7 +316,7 @@ final class ReceivingTest {
   void aRefusalIsTroubleUntilItEnds() throws Exception {
     Subscription subscription = client.listen(ORDERS, this::work);
     server.next(ProtocolCodes.POP).answer(16);
-    ScriptedServer.Asked again = server.next(ProtocolCodes.POP);
+    ScriptedServer.ReceivedRequest again = server.next(ProtocolCodes.POP);
     assertThat(subscription.lastError().orElseThrow())
         .hasMessageContainingAll("billing", "orders", "code 16");
 
@@ -325,10 +325,10 @@ final class ReceivingTest {
     assertThat(subscription.lastError()).isEmpty();
   }
 
-  /** Answers what a broadcast asks of queue 0 until it pulls, and leaves queue 1 waiting. */
-  private ScriptedServer.Asked nextPull() throws InterruptedException {
+  /** Responds to a broadcast's requests for queue 0 until a pull arrives, and returns that pull. Requests for queue 1 get no response. */
+  private ScriptedServer.ReceivedRequest nextPull() throws InterruptedException {
     while (true) {
-      ScriptedServer.Asked asked = server.next();
+      ScriptedServer.ReceivedRequest asked = server.next();
       if (asked.frame().code() == ProtocolCodes.MAX_OFFSET) {
         asked.answer(ProtocolCodes.SUCCESS, "offset", "5");
       } else if (asked.field("queueId").equals("0")) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Record batches are read as they were written, and damaged ones are refused. */
 final class RecordBatchCodecTest {
 
-  /** The server's tests compare with the same file. */
+  /** The expected encoding of a record batch. The server's tests use the same file. */
   private static final Path GOLDEN =
       Path.of("../../spi-storage/src/test/resources/record-batch.hex");
 

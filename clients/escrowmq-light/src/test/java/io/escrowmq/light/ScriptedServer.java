@@ -26,17 +26,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/**
- * A name server and a broker on one port, which answers what the test tells it to. Greetings and
- * routes are answered at once, unless it is silent; other requests wait for the test.
- */
+/** A fake name server and broker on one port. Heartbeats and route lookups get a response at once, unless the server is {@link #silent}; the test responds to all other requests. */
 final class ScriptedServer implements AutoCloseable {
 
   private static final long AWAIT_TIMEOUT_SECONDS = 30;
 
   private final ServerSocket port;
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
-  private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ReceivedRequest> asked = new LinkedBlockingQueue<>();
   private volatile Map<String, ScriptedServer> route = Map.of("a", this);
   private final Semaphore ignored = new Semaphore(0);
   private volatile int queueCount = 2;
@@ -46,7 +43,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile boolean failsHeartbeats;
 
   /** A request, and the connection that it came on. */
-  record Asked(InboundFrame frame, Socket from) {
+  record ReceivedRequest(InboundFrame frame, Socket from) {
 
     String field(String name) {
       return frame.field(name);
@@ -118,29 +115,29 @@ final class ScriptedServer implements AutoCloseable {
     failsHeartbeats = true;
   }
 
-  /** As a paused process: it takes connections, and says nothing. */
+  /** Simulates a paused process, which accepts connections but sends no responses. */
   void silent(boolean paused) {
     silent = paused;
   }
 
-  /** The next request that is no greeting and no question for a route. */
-  Asked next() throws InterruptedException {
+  /** Waits for the next request other than a heartbeat, an unregistration or a route lookup. */
+  ReceivedRequest next() throws InterruptedException {
     return Objects.requireNonNull(
         asked.poll(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS), "nothing was asked");
   }
 
-  Asked next(int code) throws InterruptedException {
-    Asked next = next();
+  ReceivedRequest next(int code) throws InterruptedException {
+    ReceivedRequest next = next();
     assertThat(next.frame().code()).isEqualTo(code);
     return next;
   }
 
-  /** Waits until a greeting or a route request has arrived while this server is silent. */
+  /** Waits until a heartbeat or a route lookup has arrived while this server is silent. */
   void awaitIgnoredRequest() throws InterruptedException {
     assertThat(ignored.tryAcquire(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
-  /** Requests that the test has not taken yet. */
+  /** Returns the number of requests that the test has not taken yet. */
   int waiting() {
     return asked.size();
   }
@@ -154,7 +151,7 @@ final class ScriptedServer implements AutoCloseable {
       Runnable reader =
           () -> {
             try (connection) {
-              untilClosed(() -> take(new Asked(ClientFrameCodec.read(in), connection)));
+              untilClosed(() -> take(new ReceivedRequest(ClientFrameCodec.read(in), connection)));
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
@@ -177,7 +174,7 @@ final class ScriptedServer implements AutoCloseable {
     }
   }
 
-  private void take(Asked request) {
+  private void take(ReceivedRequest request) {
     int code = request.frame().code();
     if (code != ProtocolCodes.ROUTE
         && code != ProtocolCodes.HEARTBEAT
@@ -212,7 +209,7 @@ final class ScriptedServer implements AutoCloseable {
     return "{'brokerDatas':%s,'queueDatas':%s}".formatted(brokers, queues).replace('\'', '"');
   }
 
-  /** A stored message of queue 0, as a pop brings it. */
+  /** Encodes a message of queue 0, as in the response to a pop. */
   static byte[] message(long offset, String body) {
     byte[] bytes = body.getBytes(UTF_8);
     ByteBuffer out = ByteBuffer.allocate(92 + bytes.length);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a sender does when an answer is late, is missing, or says no. */
+/** Tests sending when a response is late, missing or an error. */
 @Timeout(60)
 final class SendingTest {
 
@@ -62,7 +62,7 @@ final class SendingTest {
     return EscrowClient.at(nameServer.address()).clock(clock);
   }
 
-  /** Knows the route already: the timeout of a lookup runs in real time. */
+  /** Returns a client with a short timeout. The route is fetched in advance, because the timeout of a route lookup runs in real time. */
   private EscrowClient impatient() {
     EscrowClient own = clientOf(server).timeout(SHORT_TIMEOUT).start();
     own.clientContext().topicRouteCache().of(ORDER.topic()).join();
@@ -70,12 +70,12 @@ final class SendingTest {
   }
 
   /** Closes the request's connection, and lets the client connect again. */
-  private void hangUp(ScriptedServer.Asked request) throws IOException {
+  private void hangUp(ScriptedServer.ReceivedRequest request) throws IOException {
     request.hangUp();
     clock.advance(RECONNECT_INTERVAL);
   }
 
-  /** The one of the two that gets the next request. */
+  /** Waits for the next request, and returns the server that has received it. */
   private ScriptedServer chosen() {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
@@ -88,9 +88,9 @@ final class SendingTest {
     server.routesTo(Map.of("a", server, "b", other));
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
     ScriptedServer broker = chosen();
-    ScriptedServer.Asked first = broker.next();
+    ScriptedServer.ReceivedRequest first = broker.next();
     hangUp(first);
-    ScriptedServer.Asked second = broker.next();
+    ScriptedServer.ReceivedRequest second = broker.next();
     second.stored(7);
 
     assertThat(sent.join().offset()).isEqualTo(7);
@@ -110,7 +110,7 @@ final class SendingTest {
     ScriptedServer broker = chosen();
     broker.next().answer(ProtocolCodes.NOT_SERVING);
     broker.next().answer(ProtocolCodes.BUSY);
-    ScriptedServer.Asked third = broker.next();
+    ScriptedServer.ReceivedRequest third = broker.next();
     third.stored(0);
 
     assertThat(third.field("repeated")).isEqualTo("true");
@@ -125,7 +125,7 @@ final class SendingTest {
     while (chosen().equals(full)) {
       full.next().answer(ProtocolCodes.NOT_SERVING, "stored", "false");
     }
-    ScriptedServer.Asked elsewhere = chosen().next();
+    ScriptedServer.ReceivedRequest elsewhere = chosen().next();
     elsewhere.stored(3);
 
     assertThat(elsewhere.field("repeated")).isEqualTo("false");
@@ -138,7 +138,7 @@ final class SendingTest {
     server.next(ProtocolCodes.SEND);
     server.routesTo(Map.of("a", other));
     clock.advance(Duration.ofSeconds(1));
-    ScriptedServer.Asked again = other.next();
+    ScriptedServer.ReceivedRequest again = other.next();
     again.stored(1);
 
     assertThat(again.field("repeated")).isEqualTo("true");
@@ -150,9 +150,9 @@ final class SendingTest {
     try (EscrowClient own = clientOf(other).start()) {
       other.routesTo(Map.of("a", server));
       CompletableFuture<Sent> sent = own.sendAsync(ORDER);
-      ScriptedServer.Asked unanswered = server.next();
+      ScriptedServer.ReceivedRequest unanswered = server.next();
       clock.advance(ATTEMPT_TIMEOUT);
-      ScriptedServer.Asked again = server.next();
+      ScriptedServer.ReceivedRequest again = server.next();
       again.stored(1);
 
       assertThat(again.from()).as("a new connection").isNotEqualTo(unanswered.from());
@@ -177,12 +177,12 @@ final class SendingTest {
   void orderedSendsFollowATopicThatWasRecreatedWithFewerQueues() throws Exception {
     CompletableFuture<Sent> first = client.sendAsync(ORDER.orderedBy("a"));
     CompletableFuture<Sent> second = client.sendAsync(ORDER.orderedBy("a"));
-    ScriptedServer.Asked stale = server.next();
+    ScriptedServer.ReceivedRequest stale = server.next();
     server.hasQueues(1);
     stale.answer(ProtocolCodes.INVALID_PARAMETER);
-    ScriptedServer.Asked resent = server.next();
+    ScriptedServer.ReceivedRequest resent = server.next();
     resent.stored(0);
-    ScriptedServer.Asked following = server.next();
+    ScriptedServer.ReceivedRequest following = server.next();
     following.stored(1);
 
     assertThat(List.of(stale, resent, following))
@@ -206,7 +206,7 @@ final class SendingTest {
   void aSendThatMayBeStoredIsNotMovedToAnotherQueue() throws Exception {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER.orderedBy("a"));
     hangUp(server.next());
-    ScriptedServer.Asked repeated = server.next();
+    ScriptedServer.ReceivedRequest repeated = server.next();
     server.hasQueues(1);
     repeated.answer(ProtocolCodes.INVALID_PARAMETER);
 
@@ -219,7 +219,7 @@ final class SendingTest {
     Transaction transaction = client.transactions("shop", key -> Outcome.UNKNOWN).begin("t-1");
     CompletableFuture<Void> added =
         CompletableFuture.runAsync(() -> transaction.send(ORDER.orderedBy("a")));
-    ScriptedServer.Asked stale = server.next();
+    ScriptedServer.ReceivedRequest stale = server.next();
     server.hasQueues(1);
     stale.answer(ProtocolCodes.INVALID_PARAMETER);
 
@@ -264,17 +264,17 @@ final class SendingTest {
     for (String body : List.of("1", "2")) {
       all.add(client.sendAsync(Outgoing.to("orders", body).orderedBy("ann")));
     }
-    ScriptedServer.Asked first = server.next();
+    ScriptedServer.ReceivedRequest first = server.next();
     all.add(client.sendAsync(Outgoing.to("orders", "of bob").orderedBy("bob")));
-    ScriptedServer.Asked unrelated = server.next();
+    ScriptedServer.ReceivedRequest unrelated = server.next();
     unrelated.stored(0);
     first.answer(ProtocolCodes.BUSY);
-    ScriptedServer.Asked again = server.next();
+    ScriptedServer.ReceivedRequest again = server.next();
     again.stored(0);
-    ScriptedServer.Asked second = server.next();
+    ScriptedServer.ReceivedRequest second = server.next();
     second.stored(1);
 
-    assertThat(Stream.of(first, unrelated, again, second).map(ScriptedServer.Asked::text))
+    assertThat(Stream.of(first, unrelated, again, second).map(ScriptedServer.ReceivedRequest::text))
         .containsExactly("1", "of bob", "1", "2");
     assertThat(second.field("queueId")).isEqualTo("" + Math.abs("ann".hashCode() % 2));
     all.forEach(CompletableFuture::join);
@@ -319,12 +319,12 @@ final class SendingTest {
           }
         });
     sender.start();
-    ScriptedServer.Asked first = server.next();
+    ScriptedServer.ReceivedRequest first = server.next();
     sender.interrupt();
     assertThat(told.join()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
 
     CompletableFuture<Sent> next = client.sendAsync(ORDER);
-    ScriptedServer.Asked second = server.next();
+    ScriptedServer.ReceivedRequest second = server.next();
     first.stored(0);
     second.stored(1);
     assertThat(second.from()).isEqualTo(first.from());
@@ -336,7 +336,7 @@ final class SendingTest {
     CompletableFuture<List<CompletableFuture<Sent>>> ended =
         CompletableFuture.supplyAsync(() ->
             client.sendEach(List.of(Outgoing.to("orders", "good"), Outgoing.to("orders", "bad"))));
-    for (ScriptedServer.Asked one : List.of(server.next(), server.next())) {
+    for (ScriptedServer.ReceivedRequest one : List.of(server.next(), server.next())) {
       one.answer(
           one.text().equals("good") ? ProtocolCodes.SUCCESS : 13,
           "queueId",
@@ -407,7 +407,7 @@ final class SendingTest {
   @Test
   void closingWaitsForWhatIsUnanswered() throws Exception {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
-    ScriptedServer.Asked asked = server.next();
+    ScriptedServer.ReceivedRequest asked = server.next();
     Thread closing = new Thread(client::close);
     closing.start();
     Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
@@ -438,12 +438,12 @@ final class SendingTest {
             transaction.sendAll(List.of(ORDER, ORDER, ORDER));
             transaction.commit();
           });
-      for (ScriptedServer.Asked add : List.of(server.next(), server.next(), server.next())) {
+      for (ScriptedServer.ReceivedRequest add : List.of(server.next(), server.next(), server.next())) {
         assertThat(add.field("transactionKey")).isEqualTo("t-1");
         add.answer(ProtocolCodes.SUCCESS, "transactionId", "x");
       }
       hangUp(server.next(ProtocolCodes.DECIDE_TRANSACTION));
-      ScriptedServer.Asked commit = server.next(ProtocolCodes.DECIDE_TRANSACTION);
+      ScriptedServer.ReceivedRequest commit = server.next(ProtocolCodes.DECIDE_TRANSACTION);
       commit.answer(ProtocolCodes.TRANSACTION_CONFLICT);
 
       assertThat(commit.field("messages")).isEqualTo("0-2");
@@ -462,7 +462,7 @@ final class SendingTest {
 
     Future<?> told = transaction.rollbackAsync();
 
-    ScriptedServer.Asked rollback = server.next(ProtocolCodes.DECIDE_TRANSACTION);
+    ScriptedServer.ReceivedRequest rollback = server.next(ProtocolCodes.DECIDE_TRANSACTION);
     rollback.answer(ProtocolCodes.SUCCESS);
     told.get();
     assertThat(rollback.frame().fields())
@@ -483,7 +483,7 @@ final class SendingTest {
       server
           .next(ProtocolCodes.OPEN_TRANSACTION)
           .answer(ProtocolCodes.SUCCESS, "transactionId", "x");
-      ScriptedServer.Asked decision = server.next();
+      ScriptedServer.ReceivedRequest decision = server.next();
       decision.answer(ProtocolCodes.SUCCESS);
       ended.join();
       assertThat(decision.field("decision")).isEqualTo("ROLLBACK");

@@ -3,7 +3,7 @@ package io.escrowmq.saga;
 import java.lang.reflect.Type;
 import tools.jackson.databind.json.JsonMapper;
 
-/** As an application would have it. */
+/** A {@link SagaJson} on Jackson, as an application would write it. */
 final class Jackson implements SagaJson {
   static final PayloadCodec PAYLOADS = new PayloadCodec(new Jackson());
 

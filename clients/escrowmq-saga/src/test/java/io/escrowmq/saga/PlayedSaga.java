@@ -21,10 +21,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * The server's side of one saga, which goes through its row between any two turns. Methods return
- * the commands that are sent.
- */
+/** Simulates the server's side of one saga. The saga is encoded to its stored row and decoded again between any two events. Methods return the commands that the server sends. */
 final class PlayedSaga {
   private final Map<String, String> payloads = new HashMap<>();
   private final List<String> conflicts = new ArrayList<>();
@@ -54,7 +51,7 @@ final class PlayedSaga {
     return write(turn().tick(0));
   }
 
-  /** Waits for the next timer; only a parked saga has none, and needs an operator. */
+  /** Fires the saga's next timer. A parked saga has no timer, so it gets an operator's retry instead. */
   List<String> retry() {
     if (saga().status() == SagaStatus.PARKED) {
       return steer(SagaWish.Kind.RETRY);
@@ -74,7 +71,7 @@ final class PlayedSaga {
     return effects.isEmpty() ? List.of() : write(effects.get());
   }
 
-  /** Null while it is open. */
+  /** Returns the saga's end, or null while the saga is open. */
   SagaEnd end() {
     return end;
   }

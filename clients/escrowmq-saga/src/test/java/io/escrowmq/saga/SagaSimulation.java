@@ -19,11 +19,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * One saga with a random plan, between the server's rules and real services on a database. Messages
- * come again, late and in any order; services fail, refuse, and die before and after their commits;
- * answers arrive later; attempts run out; time limits pass; operators turn back.
- */
+/** Simulates one saga with a random definition, with the server's state machine and real step participants on a database. Messages are duplicated, delayed and reordered; services fail, refuse, and crash before and after their commits; steps are answered later; attempts and time limits run out; and operators undo the saga. */
 final class SagaSimulation {
   private static final int ROUGH_MOVES = 60;
   private static final int MAX_MOVES = 2_000;
@@ -35,7 +31,7 @@ final class SagaSimulation {
   private final Saga<String> definition;
   private final PlayedSaga server = new PlayedSaga();
 
-  /** All that was ever sent, in both directions, and what of it has not arrived yet. */
+  /** All messages sent so far, in both directions. {@code underWay} has those that are not delivered yet. */
   private final List<String> sent = new ArrayList<>();
 
   private final List<String> underWay = new ArrayList<>();
@@ -43,7 +39,7 @@ final class SagaSimulation {
   private boolean rough = true;
   private boolean nested;
 
-  /** A rule that is broken on purpose. */
+  /** A deliberate violation of a rule, to show that the simulation detects it. */
   enum Sabotage {
     NONE,
     EMPTY_UNDO_LEAVES_NO_ROW,
@@ -94,7 +90,7 @@ final class SagaSimulation {
         : together ? saga.together(name, atStart) : saga.step(name, atStart);
   }
 
-  /** What is wrong in the end, when every message has also come once more. */
+  /** Runs the saga to its end, delivers every message once more, and returns the violated invariants. */
   List<String> run() throws Exception {
     server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
     for (int move = 0; server.end() == null; move++) {
@@ -166,7 +162,7 @@ final class SagaSimulation {
     }
   }
 
-  /** What the simulation throws where a process would die. */
+  /** Simulates the crash of a process. */
   private static final class Died extends Exception {
     private static final long serialVersionUID = 1L;
   }
@@ -206,7 +202,7 @@ final class SagaSimulation {
       return waits ? call.answerLater() : "done";
     }
 
-    /** An answer or a refusal arrives from outside, perhaps again, and its sender may die. */
+    /** Answers or refuses the waiting step from outside. The call may be repeated, and its caller may crash. */
     void answerLater() throws SQLException {
       if (!waits || token == null) {
         return;
@@ -286,7 +282,7 @@ final class SagaSimulation {
       }
     }
 
-    /** Between two of them, anything else may happen. */
+    /** The service's transactions. Any other event of the simulation may happen between two transactions. */
     private final class Transactions implements LocalTransactions {
       private final JsonMembers command;
 

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Every saga ends whole or undone, with each effect once; {@code -Descrowmq.seeds=100000} tries
- * more.
- */
+/** Tests that every saga ends complete or undone, with each effect applied once. {@code -Descrowmq.seeds=100000} runs more seeds. */
 final class SagaSimulationTest {
   private static final int SEEDS = Integer.getInteger("escrowmq.seeds", 600);
 

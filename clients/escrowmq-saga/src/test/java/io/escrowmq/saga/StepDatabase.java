@@ -40,7 +40,7 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
     return "booked";
   }
 
-  /** A step that takes the command's cents, without an undo. */
+  /** Returns a step without an undo that debits the amount in its command. */
   static Step<Long, String> debit() {
     return Step.of("debit", Long.class, String.class, (cents, call) -> add(call, -cents));
   }

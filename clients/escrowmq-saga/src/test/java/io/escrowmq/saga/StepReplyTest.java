@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A server whose commands have no attempt rejects every member that it does not know. */
+/** Tests replies to older servers, which send no attempt number and reject a reply with unknown JSON members. */
 final class StepReplyTest {
   private static final JsonMembers OLD_SERVER = JsonMembers.of("{\"token\":\"t\"}");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What of the official client's warnings reaches the application's log. */
+/** Tests which of the official client's log events reach the application's log. */
 class ClientLogFilterTest {
 
   private static final String NAME = "org.apache.rocketmq.client.FilteredInATest";

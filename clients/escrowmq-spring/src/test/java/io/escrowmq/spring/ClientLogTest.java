@@ -13,7 +13,7 @@ import org.apache.rocketmq.logging.ch.qos.logback.core.spi.FilterReply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That it writes to the application's log, {@code ApplicationKillsIT} looks up there. */
+/** Tests when the official client's log is redirected. {@code ApplicationKillsIT} checks the redirected output. */
 class ClientLogTest {
 
   private static final String CONFIGURATION = "rmq.logback.configurationFile";
@@ -55,7 +55,7 @@ class ClientLogTest {
     assertThat(anError()).isEqualTo(FilterReply.ACCEPT);
   }
 
-  /** Whether one would be logged. */
+  /** Returns the filter's decision on whether an error would be logged. */
   private static FilterReply anError() {
     return new ClientLogFilter()
         .decide(

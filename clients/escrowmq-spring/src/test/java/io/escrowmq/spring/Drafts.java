@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Messages of tests, and who sends them. */
+/** Creates messages, clients and settings for tests. */
 final class Drafts {
 
   private Drafts() {}
 
-  /** Nobody listens at its port. */
+  /** Returns a client whose address has no server. */
   static SharedClient unconnected() {
     return new SharedClient(ServerAddress.of("127.0.0.1:1"), "nobody");
   }
 
-  /** Of an application with that name. */
+  /** Returns the outbox settings of an application with the given name. */
   static OutboxSettings settings(String group) {
     return new OutboxSettings(
         Optional.of(group), TransactionMode.HALF, OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
   }
 
-  /** To the topic "events". */
+  /** Returns a message to the topic "events". */
   static MessageDraft of(String text) {
     return new MessageDraft(
         "events",

@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 
-/** The setups that need an application of their own, and so are not cells of the method matrix. */
+/** Tests the setups that need their own application context, and that the method matrix tests of the starter therefore do not cover. */
 class HandlerMethodValidatorTest {
 
   private final DataSource source = new DriverManagerDataSource("jdbc:h2:mem:guard");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
-/** Which failures of a listener whoever asked is told; {@code SendsIT} has how. */
+/** Tests which failures of a listener are reported to the requester. {@code SendsIT} tests the reporting itself. */
 class ListenerRepliesTest {
 
   @Test

@@ -30,7 +30,7 @@ import org.springframework.messaging.handler.annotation.support.DefaultMessageHa
 import org.springframework.messaging.support.GenericMessage;
 import reactor.core.publisher.Mono;
 
-/** What an annotation and a Spring message mean to the server. */
+/** Tests how listener annotations become subscriptions, and how Spring messages become server messages. */
 class ListenerRulesTest {
 
   @EscrowListener(topic = "t", group = "plain")
@@ -173,7 +173,7 @@ class ListenerRulesTest {
     return Mono.just(text);
   }
 
-  /** The server would take 500 for the number of its longest pause. */
+  /** The server would read a delay of 500 ms as delay level 500, and apply its longest delay. */
   @Test
   void settingsOfAllListenersAreCheckedToo() {
     List<Duration> tooShort = List.of(Duration.ofMillis(500));
@@ -184,7 +184,7 @@ class ListenerRulesTest {
         .isInstanceOf(SetupException.class);
   }
 
-  /** The message would be done, and its work perhaps never. */
+  /** The message of an asynchronous method would be acknowledged although its work might never be done. */
   @ParameterizedTest
   @ValueSource(strings = {"later", "reactive"})
   void workThatNobodyWaitsForIsRefused(String method) {

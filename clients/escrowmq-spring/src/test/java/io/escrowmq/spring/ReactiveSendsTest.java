@@ -14,12 +14,12 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** A message that is sent within a reactive transaction would stay if that rolls back. */
+/** Tests that a send within a reactive transaction is rejected, because the message would survive a rollback. */
 class ReactiveSendsTest {
 
   private static final MessageDraft MESSAGE = Drafts.of("reactive");
 
-  /** Of a database that does nothing. */
+  /** A reactive transaction manager without a database. */
   private static final class Nothing extends AbstractReactiveTransactionManager {
 
     private static final long serialVersionUID = 1L;

@@ -24,9 +24,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * Which transaction a message is sent in, and until when it can belong to it. No server is asked.
- */
+/** Tests which transaction a message joins, and how late the message can still join it. Needs no server. */
 class WhoseTransactionTest {
 
   private static final byte[] BODY = {1};
@@ -36,7 +34,7 @@ class WhoseTransactionTest {
   private final TransactionTemplate inFirst = transaction(first);
   private final TransactionTemplate inSecond = transaction(second);
 
-  /** What a database's commit takes along. */
+  /** A commit path that records the messages that join a transaction of the database. */
   private record Recording(BusinessDatabase database, List<String> events) implements CommitPath {
 
     @Override
@@ -60,7 +58,7 @@ class WhoseTransactionTest {
     }
   }
 
-  /** As a pool gives them: with auto-commit, or without as is usual with Hibernate. */
+  /** Returns a database whose connections have auto-commit on, or off as is usual with Hibernate. */
   private static DataSource database(String name, boolean autoCommit) {
     JdbcDataSource source = new JdbcDataSource();
     source.setUrl("jdbc:h2:mem:whose-" + name + ";DB_CLOSE_DELAY=-1");
@@ -174,7 +172,7 @@ class WhoseTransactionTest {
     assertThat(sql.queryForObject("select count(*) from payment", Integer.class)).isZero();
   }
 
-  /** Another application took the same name, or both have none. */
+  /** Two applications share a producer group if they have the same name, or if neither has a name. */
   @Test
   void whoHasAnotherDatabaseDoesNotKnowWhatBecameOfATransaction() throws Exception {
     HalfMessagePath here = answering(first);

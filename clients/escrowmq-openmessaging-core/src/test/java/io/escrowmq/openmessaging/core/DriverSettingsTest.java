@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** {@link DriverSettings} from attributes of both lines of the API. */
+/** Tests parsing {@link DriverSettings} from the attributes of both API versions. */
 final class DriverSettingsTest {
 
   @Test

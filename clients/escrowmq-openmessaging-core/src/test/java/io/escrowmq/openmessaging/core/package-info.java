@@ -1,4 +1,4 @@
-/** Tests of what both drivers need, without a server. */
+/** Tests of the drivers' shared code, without a server. */
 @NullMarked
 package io.escrowmq.openmessaging.core;
 

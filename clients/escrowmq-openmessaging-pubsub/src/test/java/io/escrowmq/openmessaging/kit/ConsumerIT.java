@@ -150,7 +150,7 @@ final class ConsumerIT {
     Kit.assertStays(received, "m0", "m1");
   }
 
-  /** Takes orders one by one. */
+  /** A listener that records each order. */
   private final class Orders implements GenericMessageListener<Order> {
 
     @Override
@@ -165,7 +165,7 @@ final class ConsumerIT {
     }
   }
 
-  /** Takes texts, and commits them later. */
+  /** An asynchronous listener that records each text. */
   private final class Texts implements AsyncGenericMessageListener<String> {
 
     @Override

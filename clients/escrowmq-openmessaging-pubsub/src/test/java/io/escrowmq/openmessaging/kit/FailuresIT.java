@@ -20,7 +20,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What users meet: each failure says what happened and what to do, and says it in time. */
+/** Tests that failures are reported promptly, with their cause and remedy. */
 final class FailuresIT {
 
   private static final int MAX_BODY_LENGTH = 4 * 1024 * 1024;

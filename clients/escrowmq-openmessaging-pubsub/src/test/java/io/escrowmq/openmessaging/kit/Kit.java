@@ -32,13 +32,13 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 /** One server for all tests, and objects of the API that are shut down when their test ends. */
 final class Kit implements BeforeEachCallback, AfterEachCallback {
 
-  /** For what has to happen. */
+  /** The deadline for an expected event. */
   static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
-  /** For what must not happen. */
+  /** How long a test checks that an event does not happen. */
   static final Duration A_WHILE = Duration.ofMillis(1_500);
 
-  /** The driver's own 3 s are too short for a machine that builds at the same time. */
+  /** The request timeout. The driver's default of 3 s is too short on a busy machine. */
   static final String CALL_TIMEOUT_MS = "20000";
 
   static final String USER = "operator";
@@ -81,7 +81,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return server.nameServer();
   }
 
-  /** As an application gets it. */
+  /** Creates an access point through the API's builder, as an application does. */
   MessagingAccessPoint accessPoint() {
     return accessPoint(SECRET);
   }
@@ -101,7 +101,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return properties(OMSBuiltinKeys.ACCESS_KEY, USER, OMSBuiltinKeys.SECRET_KEY, secret);
   }
 
-  /** A name, its value, and so on. */
+  /** Creates properties from alternating names and values. */
   static Properties properties(String... values) {
     Properties properties = new Properties();
     for (int i = 0; i < values.length; i += 2) {
@@ -110,26 +110,26 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return properties;
   }
 
-  /** Of a new consumer or producer group, with further properties. */
+  /** Creates properties with a new group id, and with the given alternating names and values. */
   Properties group(String... values) {
     Properties properties = properties(values);
     properties.setProperty("GROUP_ID", name("group"));
     return properties;
   }
 
-  /** A name that nobody had before. */
+  /** Returns a new unique name with the given prefix. */
   String name(String what) {
     return what + "-" + START + "-" + NAMES.incrementAndGet();
   }
 
-  /** A new topic with some partitions. */
+  /** Creates a topic, and returns its name. */
   String topic(int partitions) {
     String topic = name("topic");
     partitions(topic, partitions);
     return topic;
   }
 
-  /** The operator makes a topic, or changes it. */
+  /** Creates a topic or changes its partition count, through the REST API. */
   void partitions(String topic, int count) {
     String login = Base64.getEncoder().encodeToString((USER + ":" + SECRET).getBytes(UTF_8));
     HttpRequest request =
@@ -150,7 +150,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     }
   }
 
-  /** Starts something, and shuts it down when the test ends. */
+  /** Starts a producer or consumer, and shuts it down when the test ends. */
   <T extends LifeCycle> T started(T service) {
     started.push(service);
     service.start();
@@ -175,14 +175,14 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return new String(message.getBody(), UTF_8);
   }
 
-  /** Waits until these are received, in any order, and nothing else. */
+  /** Waits until exactly these bodies have been received, in any order. */
   static void awaitReceived(Collection<String> received, String... bodies) {
     await()
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(bodies));
   }
 
-  /** Nothing changes for a while. */
+  /** Asserts that the received bodies stay exactly these for {@link #A_WHILE}. */
   static void assertStays(Collection<String> received, String... bodies) {
     await()
         .during(A_WHILE)

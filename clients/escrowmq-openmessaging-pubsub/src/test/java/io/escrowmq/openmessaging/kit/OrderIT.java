@@ -101,7 +101,7 @@ final class OrderIT {
     consumer.unsubscribe(topic);
   }
 
-  /** Takes texts in their order. */
+  /** An ordered listener that records each text. */
   private final class Texts implements GenericMessageOrderListener<String> {
 
     @Override

@@ -36,7 +36,7 @@ final class OrdinaryUserIT {
         return Action.CommitMessage;
       };
 
-  /** What an operator does with {@code mqadmin createUser} and {@code createAcl}. */
+  /** Creates a user with permissions, as {@code mqadmin createUser} and {@code createAcl} do. */
   private void createUser(String name, String secret, String topic, String group) {
     DriverSettings settings =
         DriverSettings.of(

@@ -52,8 +52,8 @@ final class ProducerIT {
     return next;
   }
 
-  /** What a callback heard. */
-  private static final class Heard implements SendCallback {
+  /** A callback that records the result of a send. */
+  private static final class RecordingCallback implements SendCallback {
 
     private final CompletableFuture<SendResult> result = new CompletableFuture<>();
     private final CompletableFuture<OnExceptionContext> failure = new CompletableFuture<>();
@@ -148,7 +148,7 @@ final class ProducerIT {
     ExecutorService executor =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "callbacks"));
     producer.setCallbackExecutor(executor);
-    Heard heard = new Heard();
+    RecordingCallback heard = new RecordingCallback();
 
     producer.sendAsync(Kit.message(topic, "later"), heard);
 
@@ -160,7 +160,7 @@ final class ProducerIT {
 
   @Test
   void sendAsyncTellsItsCallbackWhatFailed() throws Exception {
-    Heard heard = new Heard();
+    RecordingCallback heard = new RecordingCallback();
 
     kit.producer().sendAsync(Kit.message("nowhere", "lost"), heard);
 
@@ -222,9 +222,9 @@ final class ProducerIT {
   void shutdownSettlesWhatIsUnderWay() {
     String topic = kit.topic(4);
     Producer producer = kit.producer();
-    List<Heard> all = new CopyOnWriteArrayList<>();
+    List<RecordingCallback> all = new CopyOnWriteArrayList<>();
     for (int i = 0; i < 100; i++) {
-      Heard heard = new Heard();
+      RecordingCallback heard = new RecordingCallback();
       all.add(heard);
       producer.sendAsync(Kit.message(topic, "m" + i), heard);
     }

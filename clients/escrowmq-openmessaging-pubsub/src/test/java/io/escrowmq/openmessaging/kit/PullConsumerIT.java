@@ -30,7 +30,7 @@ final class PullConsumerIT {
     return kit.started(kit.accessPoint().createPullConsumer(group));
   }
 
-  /** Polls until so many messages came. */
+  /** Polls until the given number of messages has arrived, and returns their bodies. */
   private static List<String> poll(PullConsumer consumer, int count) {
     List<String> all = new ArrayList<>();
     await()

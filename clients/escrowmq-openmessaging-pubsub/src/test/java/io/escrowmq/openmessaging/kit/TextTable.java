@@ -10,10 +10,10 @@ public final class TextTable {
 
   private TextTable() {}
 
-  /** What the application sends. */
+  /** The application's payload type. */
   public record Order(String customer, int price) {}
 
-  /** Writes orders. */
+  /** Serializes orders. */
   public static final class Writer implements Serializer<Order> {
 
     @Override
@@ -27,7 +27,7 @@ public final class TextTable {
     }
   }
 
-  /** Reads them. */
+  /** Deserializes orders. */
   public static final class Reader implements Deserializer<Order> {
 
     @Override

@@ -34,7 +34,7 @@ final class TransactionIT {
 
   private final LocalTransactionChecker unknowing = message -> TransactionStatus.Unknow;
 
-  /** A topic whose messages are kept. */
+  /** Creates a topic, with a consumer that records the topic's messages. */
   private String topic() {
     String topic = kit.topic(1);
     Consumer consumer = kit.started(kit.accessPoint().createConsumer(kit.group()));
@@ -143,7 +143,7 @@ final class TransactionIT {
     Kit.awaitReceived(received, "left behind");
   }
 
-  /** Commits texts, and keeps them. */
+  /** A local transaction and checker that records each text and commits. */
   private final class Texts
       implements GenericLocalTransactionExecuter<String>, GenericLocalTransactionChecker<String> {
 

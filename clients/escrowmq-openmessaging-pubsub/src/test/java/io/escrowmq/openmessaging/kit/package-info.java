@@ -1,7 +1,4 @@
-/**
- * What a driver for OpenMessaging 2.2.1-pubsub has to do, as tests that know nothing but the API.
- * An operator, who creates topics and changes them, has the server's REST API.
- */
+/** Tests of the driver for OpenMessaging 2.2.1-pubsub, through the API. Topics are created and changed through the server's REST API. */
 @NullMarked
 package io.escrowmq.openmessaging.kit;
 

@@ -11,7 +11,7 @@ import io.openmessaging.message.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code MessagingAccessPoint}, found by nothing but its address. */
+/** Tests obtaining a {@code MessagingAccessPoint} from its URL. */
 final class AccessPointIT {
 
   @RegisterExtension final Kit kit = new Kit();

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code Consumer}: by asking, by a listener, and by a listener for many messages. */
+/** Tests {@code Consumer} with polling, with a listener, and with a batch listener. */
 final class ConsumerIT {
 
   /**

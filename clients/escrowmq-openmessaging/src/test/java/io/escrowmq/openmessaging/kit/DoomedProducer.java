@@ -5,15 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.openmessaging.MessagingAccessPoint;
 import io.openmessaging.producer.Producer;
 
-/** A process that ends between the two steps of its transactions. */
+/** A producer process that exits between the two phases of its transactions. */
 final class DoomedProducer {
 
-  /** How it ends if all went as it should. */
+  /** The exit code of the planned crash. */
   static final int DIED = 3;
 
   private DoomedProducer() {}
 
-  /** Takes the address, the id of the producer, and a queue. */
+  /** The arguments are the access point's URL, the producer id and a queue name. */
   public static void main(String[] arguments) {
     MessagingAccessPoint accessPoint = Kit.accessPointOf(arguments[0], "PRODUCER_ID", arguments[1]);
     Producer producer = accessPoint.createProducer((message, context) -> context.unknown());

@@ -24,23 +24,21 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** One server for all tests, and objects of the API that are stopped when their test ends. */
 final class Kit implements BeforeEachCallback, AfterEachCallback {
 
-  /** For what has to happen. */
+  /** The deadline for an expected event. */
   static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
-  /** In milliseconds, for messages that have to come. */
+  /** The receive timeout for an expected message, in milliseconds. */
   static final long SOON = AWAIT_TIMEOUT.toMillis();
 
-  /**
-   * In milliseconds, for each of several messages; shorter than anybody keeps one unacknowledged.
-   */
+  /** The receive timeout for each of several expected messages, in milliseconds. It is shorter than the default lease, so that no unacknowledged message is redelivered meanwhile. */
   private static final long NEXT = 30_000;
 
-  /** In milliseconds, for messages that must not come. */
+  /** The receive timeout for checking that no message arrives, in milliseconds. */
   static final long A_WHILE = 1_500;
 
   private static final String START = Long.toString(System.currentTimeMillis(), 36);
 
-  /** The driver's own 3 s are too short for a machine that builds at the same time. */
+  /** The request timeout. The driver's default of 3 s is too short on a busy machine. */
   private static final String CALL_TIMEOUT_MS = "20000";
 
   private static final AtomicInteger NAMES = new AtomicInteger();
@@ -83,7 +81,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return address;
   }
 
-  /** Ends the server and starts it again, unless it is somebody else's. */
+  /** Restarts the server, unless the tests run against an external one. */
   void restartServer() {
     if (server != null) {
       server.stop();
@@ -91,7 +89,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     }
   }
 
-  /** With attributes: a name, its value, and so on. */
+  /** Creates an access point with attributes, given as alternating names and values. */
   MessagingAccessPoint accessPoint(String... attributes) {
     return accessPointOf(address, attributes);
   }
@@ -104,19 +102,19 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return OMS.getMessagingAccessPoint(address, values);
   }
 
-  /** A name that nobody had before. */
+  /** Returns a new unique name with the given prefix. */
   String name(String what) {
     return what + "-" + START + "-" + NAMES.incrementAndGet();
   }
 
-  /** A new queue. */
+  /** Creates a queue, and returns its name. */
   String queue() {
     String queue = name("queue");
     accessPoint().resourceManager().createQueue(queue);
     return queue;
   }
 
-  /** Starts something, and stops it when the test ends. */
+  /** Starts a producer or consumer, and stops it when the test ends. */
   <T extends ServiceLifecycle> T started(T service) {
     started.push(service);
     service.start();
@@ -127,14 +125,14 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return started(accessPoint().createProducer());
   }
 
-  /** A consumer that asks for the messages of a queue. */
+  /** Starts a consumer that is bound to a queue without a listener. */
   Consumer consumer(String queue, String... attributes) {
     Consumer consumer = started(accessPoint(attributes).createConsumer());
     consumer.bindQueue(queue);
     return consumer;
   }
 
-  /** Sends a text. */
+  /** Sends one message for each text. */
   static void send(Producer producer, String queue, String... bodies) {
     for (String body : bodies) {
       producer.send(producer.createMessage(queue, body.getBytes(UTF_8)));
@@ -149,12 +147,12 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return messages.stream().map(Kit::text).toList();
   }
 
-  /** Takes and acknowledges messages until there are none for a while. */
+  /** Receives and acknowledges messages until none arrives for {@link #A_WHILE}, and returns their bodies. */
   static List<String> drain(Consumer consumer) {
     return drain(consumer, 0);
   }
 
-  /** The same, with more time for those that have to come. */
+  /** Like {@link #drain(Consumer)}, but waits longer until the expected number of messages has arrived. */
   static List<String> drain(Consumer consumer, int expected) {
     List<String> all = new ArrayList<>();
     while (true) {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Several threads, and closing while messages are under way. */
+/** Tests concurrent use, and closing while messages are in flight. */
 final class ManyAtOnceIT {
 
   private static final int EACH = 100;

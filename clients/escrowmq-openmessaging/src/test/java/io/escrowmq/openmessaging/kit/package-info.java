@@ -1,7 +1,4 @@
-/**
- * What a driver for OpenMessaging 1.0.0-alpha has to do, as tests that know nothing but the API.
- * With {@code -Dopenmessaging.address=oms:...} they ask a running server, else they start one.
- */
+/** Tests of the driver for OpenMessaging 1.0.0-alpha, through the API. With {@code -Dopenmessaging.address=oms:...} they use a running server; otherwise they start one. */
 @NullMarked
 package io.escrowmq.openmessaging.kit;
 

@@ -18,14 +18,14 @@ import org.springframework.core.test.tools.TestCompiler;
 import org.springframework.javapoet.ClassName;
 import org.springframework.messaging.handler.annotation.Header;
 
-/** An application that Spring processed when it was built. Nobody listens at port 1. */
+/** Tests an application that Spring has processed ahead of time. The application has no server. */
 final class AheadOfTimeTest {
 
   record Order(String number) {}
 
   record Invoice(String number) {}
 
-  /** Nothing but its annotation tells that its method is called. */
+  /** A listener whose method needs a reflection hint, because only its annotation shows that the method is called. */
   static class Billing {
     @EscrowListener(topic = "orders", group = "billing", once = false)
     Invoice bill(Order order, @Header("KEYS") String key) {

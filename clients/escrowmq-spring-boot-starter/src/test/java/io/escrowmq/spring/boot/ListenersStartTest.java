@@ -18,9 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/**
- * With which databases and servers an application with listeners starts. Nobody listens at port 1.
- */
+/** Tests which database configurations let an application with listeners start. The application has no server. */
 class ListenersStartTest {
 
   private final ApplicationContextRunner application =
@@ -28,7 +26,7 @@ class ListenersStartTest {
           .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
           .withPropertyValues("escrowmq.client.servers=127.0.0.1:1");
 
-  /** Which of the two is the listeners'? */
+  /** Two data sources, of which neither is primary. */
   @Configuration(proxyBeanMethods = false)
   static class TwoDatabases {
     @Bean
@@ -42,7 +40,7 @@ class ListenersStartTest {
     }
   }
 
-  /** Has no effects, and nobody asks for it. */
+  /** A lazy listener without deduplication, on which no other bean depends. */
   @Lazy
   static class Reading {
     @EscrowListener(topic = "orders", group = "reading", once = false)
@@ -64,7 +62,7 @@ class ListenersStartTest {
         });
   }
 
-  /** Has effects, which are to happen once. */
+  /** A listener whose effects must happen once. */
   static class Booking {
     @EscrowListener(topic = "orders", group = "booking")
     void book(String order) {}

@@ -10,16 +10,16 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** The starter leaves other configurations in their order, which some rely on without saying so. */
+/** Tests that the starter does not change the order of other auto-configurations, some of which depend on an order that they do not declare. */
 class OrderOfConfigurationsTest {
 
-  /** As R2DBC's connections. */
+  /** Stands for R2DBC's connection factory. */
   record Connections() {}
 
-  /** As R2DBC's transaction manager. */
+  /** Stands for R2DBC's transaction manager. */
   record Transactions() {}
 
-  /** In its place by name alone. */
+  /** Declares no order, so it is sorted only by its name. */
   @AutoConfiguration
   static class DatabaseConfiguration {
     @Bean
@@ -28,7 +28,7 @@ class OrderOfConfigurationsTest {
     }
   }
 
-  /** Wants the one before, and says only what it comes before itself. */
+  /** Needs the bean of {@link DatabaseConfiguration}, but does not declare that it runs after that class. */
   @AutoConfiguration(before = TransactionAutoConfiguration.class)
   static class TransactionsConfiguration {
     @Bean

@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Keys keep their bytes when an application goes from Spring Boot 3 to 4: the tests of the other
- * starter have the same texts.
- */
+/** Tests that keys are encoded to the same bytes with Spring Boot 3 and 4. The tests of the other starter expect the same texts. */
 final class StreamsJsonTest {
   record Sale(
       String shop,
@@ -33,7 +30,7 @@ final class StreamsJsonTest {
 
   record Cents(long cents) {}
 
-  /** No record, and not in the order of the alphabet. */
+  /** A class that is not a record, and whose fields are not in alphabetical order. */
   static final class Till {
     public int row = 2;
     public int floor = 1;

@@ -12,7 +12,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** What an application is told about settings that do not exist. */
+/** Tests the warnings about unknown settings. */
 class UnknownSettingsTest {
 
   @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** The judge must see every way in which the money can be wrong. */
+/** Tests that the audit detects every kind of violation. */
 final class MoneyAuditTest {
   private Jdbi debitSide;
   private Jdbi creditSide;

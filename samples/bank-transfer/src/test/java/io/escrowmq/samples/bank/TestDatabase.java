@@ -7,7 +7,7 @@ import org.h2.jdbcx.JdbcDataSource;
 public final class TestDatabase {
   private TestDatabase() {}
 
-  /** A database that lives as long as the JVM; the name keeps tests apart. */
+  /** Returns an in-memory database that lives as long as the JVM. Each test uses its own name. */
   public static DataSource named(String name) {
     JdbcDataSource dataSource = new JdbcDataSource();
     dataSource.setURL("jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000");

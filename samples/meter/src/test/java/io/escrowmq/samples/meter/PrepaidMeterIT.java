@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program as a newcomer runs it. */
+/** Runs the sample's main method against a server. */
 class PrepaidMeterIT {
 
   @Test

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link TwoSteps} prints what it received, also the second time. */
+/** Tests that {@link TwoSteps} prints the received message, also when it runs a second time. */
 final class TwoStepsIT {
 
   @Test

@@ -1,4 +1,4 @@
-/** The sample is run as a newcomer runs it. */
+/** Runs the sample's main method against a server. */
 @NullMarked
 package io.escrowmq.samples.openmessaging;
 

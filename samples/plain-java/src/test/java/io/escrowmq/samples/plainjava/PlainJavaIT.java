@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program as a newcomer runs it. */
+/** Runs the sample's main method against a server. */
 class PlainJavaIT {
 
   @Test

@@ -24,7 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** An application that changes over has both starters, and the other bank may have either. */
+/** Tests a migration from rocketmq-spring, during which one application has both starters and the other may have either. */
 class BothStartersIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -113,7 +113,7 @@ class BothStartersIT {
     awaitArrival("while nobody listened", "old to new", "new to new");
   }
 
-  /** The server asks while the debit waits for a lock. The row is not there yet: "rolled back". */
+  /** The check-back arrives while the debit waits for a lock. The debit's row does not exist yet, so the checker wrongly answers with a rollback. */
   @Test
   void aCheckerThatLooksForARowLosesMoney() throws Exception {
     CompletableFuture<Void> old;

@@ -1,2 +1,2 @@
-/** rocketmq-spring and the starter of EscrowMQ beside each other, over a running server. */
+/** Tests rocketmq-spring and EscrowMQ's starter side by side, against a running server. */
 package io.escrowmq.samples.rocketmqspringbank;

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the manual says is cut from a sample is in that sample, word for word. */
+/** Tests that each snippet that the manual quotes from a sample is in that sample, word for word. */
 class SnippetsTest {
 
   private static final Path ROOT = Path.of("..", "..");
@@ -21,7 +21,7 @@ class SnippetsTest {
 
   private record Snippet(Path page, Path source, String text) {
 
-    /** The source may have it further to the right. */
+    /** Whether the sample contains the snippet, possibly with more indentation. */
     boolean isInItsSource() throws IOException {
       String code = Files.readString(source);
       return IntStream.of(0, 2, 4, 6)

@@ -10,7 +10,7 @@ import io.escrowmq.streams.TestStreams;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Needs no server. */
+/** Tests the fraud alert topology, without a server. */
 class FraudAlertTest {
   @Test
   void theFourthPaymentWithinAMinuteRaisesOneAlert() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The page, for a browser and for others. */
+/** Tests the page's responses to its own requests and to foreign ones. */
 class BalancePageTest {
 
   private final AtomicInteger kills = new AtomicInteger();

@@ -1,2 +1,2 @@
-/** The demo as its users start it, on each kind of storage, and its judgement. */
+/** Tests of the whole demo on each storage engine, and of its audit. */
 package io.escrowmq.samples.springbank.demo;

@@ -16,7 +16,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 
-/** The agency alone; the test plays the other services. */
+/** Tests the agency alone, with stubs for the other services. */
 @EscrowTest
 @SpringBootTest(
     properties = {"spring.config.name=agency", "spring.datasource.url=jdbc:h2:mem:agency"})

@@ -34,7 +34,7 @@ class WalletIT {
   @Autowired JdbcTemplate database;
   @Autowired TransactionTemplate transactions;
 
-  /** Takes the money even when it declines. */
+  /** A provider that moves the money even when it declines the payment. */
   @TestConfiguration(proxyBeanMethods = false)
   static class Provider implements PayoutProvider {
     final Map<String, String> paid = new ConcurrentHashMap<>();
