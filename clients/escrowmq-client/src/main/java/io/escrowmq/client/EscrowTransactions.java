@@ -98,7 +98,10 @@ public final class EscrowTransactions implements AutoCloseable {
   /** Configures and starts an {@link EscrowTransactions} instance. Not thread-safe. */
   public static final class Builder {
 
-    /** The timeout of one route lookup is at most the retry timeout divided by this number, so that an unresponsive name server cannot use up the whole retry timeout. */
+    /**
+     * The timeout of one route lookup is at most the retry timeout divided by this number, so that
+     * an unresponsive name server cannot use up the whole retry timeout.
+     */
     private static final int MIN_ROUTE_LOOKUPS = 4;
 
     private final String producerGroup;

@@ -103,7 +103,11 @@ final class ProducerTransport implements TransactionTransport {
     return new TopicPublishInfo();
   }
 
-  /** Stores a route in the official client's cache. The official client learns broker addresses only from its own route lookups, so this method triggers such a lookup if the route has an unknown address. */
+  /**
+   * Stores a route in the official client's cache. The official client learns broker addresses only
+   * from its own route lookups, so this method triggers such a lookup if the route has an unknown
+   * address.
+   */
   private TopicPublishInfo updateCache(String topic, TopicRouteData route) {
     boolean moved =
         route.getBrokerDatas().stream()
@@ -306,7 +310,11 @@ final class ProducerTransport implements TransactionTransport {
     }
   }
 
-  /** Returns the names of all brokers, from the route of {@link #ALL_BROKERS_TOPIC}. For an older server without that route, falls back to the cluster information, which the user needs a permission to read. */
+  /**
+   * Returns the names of all brokers, from the route of {@link #ALL_BROKERS_TOPIC}. For an older
+   * server without that route, falls back to the cluster information, which the user needs a
+   * permission to read.
+   */
   private Set<String> brokers() throws InterruptedException, RemotingException, MQBrokerException {
     Set<String> routed =
         queues(ALL_BROKERS_TOPIC).stream()

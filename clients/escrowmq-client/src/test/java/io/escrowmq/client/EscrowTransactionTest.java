@@ -11,7 +11,10 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.junit.jupiter.api.Test;
 
-/** Tests which requests a transaction sends to which broker, and which calls remain possible after a failure. */
+/**
+ * Tests which requests a transaction sends to which broker, and which calls remain possible after a
+ * failure.
+ */
 final class EscrowTransactionTest {
 
   private final ScriptedBroker brokers =

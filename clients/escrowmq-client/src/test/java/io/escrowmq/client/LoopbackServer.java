@@ -23,7 +23,10 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 
-/** A fake name server and broker on one loopback socket. Transaction requests get the responses that the test has scripted with {@link #then}, and otherwise succeed. Thread-safe. */
+/**
+ * A fake name server and broker on one loopback socket. Transaction requests get the responses that
+ * the test has scripted with {@link #then}, and otherwise succeed. Thread-safe.
+ */
 final class LoopbackServer implements AutoCloseable {
 
   static final String TOPIC = "debits";

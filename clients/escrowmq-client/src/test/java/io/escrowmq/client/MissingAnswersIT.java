@@ -28,7 +28,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests late responses, lost connections and closing, with both the light client and {@code escrowmq-client}. Each client commits a transaction, and the test scripts how the server handles the commit request. */
+/**
+ * Tests late responses, lost connections and closing, with both the light client and {@code
+ * escrowmq-client}. Each client commits a transaction, and the test scripts how the server handles
+ * the commit request.
+ */
 @Timeout(120)
 @ParameterizedClass
 @ValueSource(booleans = {false, true})

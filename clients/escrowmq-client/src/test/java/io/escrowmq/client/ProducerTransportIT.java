@@ -39,10 +39,17 @@ final class ProducerTransportIT {
   private static final Duration FOREVER = Duration.ofDays(1);
   private static final int SHORT_MS = 1_000;
 
-  /** A timeout longer than a test may take, for tests that must finish without waiting for a timeout. */
+  /**
+   * A timeout longer than a test may take, for tests that must finish without waiting for a
+   * timeout.
+   */
   private static final int LONG_MS = 600_000;
 
-  /** The longest wait after a connection has closed. The official client 5.5.0 fails the requests of a closed connection at once, unless another of its threads has already replaced that connection. In that case, the requests wait for their timeout. */
+  /**
+   * The longest wait after a connection has closed. The official client 5.5.0 fails the requests of
+   * a closed connection at once, unless another of its threads has already replaced that
+   * connection. In that case, the requests wait for their timeout.
+   */
   private static final int MISSED_DEATH_MS = 5_000;
 
   private static final AtomicInteger names = new AtomicInteger();

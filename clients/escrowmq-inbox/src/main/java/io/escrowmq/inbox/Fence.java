@@ -29,7 +29,10 @@ public final class Fence {
 
   private final Clock clock;
 
-  /** The state of a saga step in the database of its service. The names are stored, and must not change. */
+  /**
+   * The state of a saga step in the database of its service. The names are stored, and must not
+   * change.
+   */
   public enum State {
     /** The current transaction has just created the row. */
     NEW,
@@ -46,13 +49,24 @@ public final class Fence {
      * answer it later.
      */
     PENDING,
-    /** The step was refused after an effect outside the database may have happened ({@link #BEGUN}). The step never runs again, and must be undone. */
+    /**
+     * The step was refused after an effect outside the database may have happened ({@link #BEGUN}).
+     * The step never runs again, and must be undone.
+     */
     ABORTED,
-    /** The step was refused while it waited for a later answer ({@link #PENDING}). The step accepts no answer, and must be undone. */
+    /**
+     * The step was refused while it waited for a later answer ({@link #PENDING}). The step accepts
+     * no answer, and must be undone.
+     */
     DECLINED
   }
 
-  /** Whether the step needs a confirmation (the confirm phase of TCC), according to the version of the service that executed the step. The value is stored as a whitespace character before the JSON in the column {@code answer}, so the table needs no new column and earlier releases can read the row. */
+  /**
+   * Whether the step needs a confirmation (the confirm phase of TCC), according to the version of
+   * the service that executed the step. The value is stored as a whitespace character before the
+   * JSON in the column {@code answer}, so the table needs no new column and earlier releases can
+   * read the row.
+   */
   public enum Confirmation {
     /** The step has not committed, or an earlier release wrote the row. */
     UNKNOWN(""),

@@ -234,7 +234,10 @@ public final class Inbox {
     }
   }
 
-  /** Verifies that the transaction still contains the inbox row. Rolls back if not, so that a caller that commits despite the exception stores no part of the work. */
+  /**
+   * Verifies that the transaction still contains the inbox row. Rolls back if not, so that a caller
+   * that commits despite the exception stores no part of the work.
+   */
   private static void verify(Connection connection, InboxRow row) throws SQLException {
     try {
       row.verify(connection);
@@ -310,7 +313,10 @@ public final class Inbox {
         .formatted(type);
   }
 
-  /** Deletes a message's inbox row after its work has failed. Otherwise, if the caller committed despite the failure, the redelivered message would be skipped as a duplicate. */
+  /**
+   * Deletes a message's inbox row after its work has failed. Otherwise, if the caller committed
+   * despite the failure, the redelivered message would be skipped as a duplicate.
+   */
   private void deleteRow(Connection connection, InboxEntry entry) {
     try (PreparedStatement statement =
         connection.prepareStatement(

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A faster way to record the first execution of a saga step in the table of {@link Fence}, on PostgreSQL. {@link Fence} locks a new step by inserting a row, and updates the row afterwards. This class takes an advisory lock instead, so it writes the row only once, and sends the commit in the same round trip.
+ * A faster way to record the first execution of a saga step in the table of {@link Fence}, on
+ * PostgreSQL. {@link Fence} locks a new step by inserting a row, and updates the row afterwards.
+ * This class takes an advisory lock instead, so it writes the row only once, and sends the commit
+ * in the same round trip.
  *
  * <p>Correctness does not depend on the lock. If another transaction has written the row without
  * the lock, the primary key rejects the insert, and the step's effects roll back. {@code

@@ -161,7 +161,10 @@ public final class Journal {
   }
 
   /**
- * Returns the name that distinguishes this journal from those of other databases. An application can prefix its transaction keys with the name, to recognize check-backs for transactions of another database, which this journal cannot answer. The name is a row of the table, created on first use.
+   * Returns the name that distinguishes this journal from those of other databases. An application
+   * can prefix its transaction keys with the name, to recognize check-backs for transactions of
+   * another database, which this journal cannot answer. The name is a row of the table, created on
+   * first use.
    *
    * @return 12 letters and digits
    * @throws SQLException if the database fails

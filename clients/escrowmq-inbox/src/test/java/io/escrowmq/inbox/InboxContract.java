@@ -38,7 +38,10 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-/** Tests that effects happen once, despite duplicate deliveries and crashes. Extended for each database. */
+/**
+ * Tests that effects happen once, despite duplicate deliveries and crashes. Extended for each
+ * database.
+ */
 @SuppressWarnings("deprecation") // The calls of the first release go on working.
 abstract class InboxContract {
 
@@ -61,7 +64,6 @@ abstract class InboxContract {
     return source;
   }
 
-  
   @Test
   void onceEachPassesOnlyNewMessagesAndRollsBackAfterAFailure() throws Exception {
     byte[] content = {1};
@@ -93,7 +95,8 @@ abstract class InboxContract {
   }
 
   /** Three deliveries of one step: the first rolls back while the other two wait for its row. */
-@Test void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
+  @Test
+  void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
     DataSource steps = empty();
     for (String command : Fence.ddl(product()).strip().split(";", 0)) {
       run(steps, command);
@@ -129,7 +132,10 @@ abstract class InboxContract {
     assertThat(fence.clean(steps, Duration.ofHours(-1))).isOne();
   }
 
-  /** Returns the attempt's result, and repeats the attempt after a deadlock. If two transactions wait for an inserted row that is then rolled back, InnoDB may abort one of them. */
+  /**
+   * Returns the attempt's result, and repeats the attempt after a deadlock. If two transactions
+   * wait for an inserted row that is then rolled back, InnoDB may abort one of them.
+   */
   private static Fence.Row afterDeadlock(Future<Fence.Row> attempt, Callable<Fence.Row> again)
       throws Exception {
     try {
@@ -140,7 +146,10 @@ abstract class InboxContract {
     }
   }
 
-  /** Tests the script that migration tools find on the class path. They may run the script more than once. */
+  /**
+   * Tests the script that migration tools find on the class path. They may run the script more than
+   * once.
+   */
   @Test
   void theScriptForFlywayMakesBothTables() throws Exception {
     DataSource source = empty();
@@ -423,7 +432,10 @@ abstract class InboxContract {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** Processes one delivery. A simulated crash closes the connection between the effects and the commit. */
+  /**
+   * Processes one delivery. A simulated crash closes the connection between the effects and the
+   * commit.
+   */
   private void deliver(DataSource source, String key, String worker, boolean crash)
       throws SQLException {
     try (Connection connection = source.getConnection()) {

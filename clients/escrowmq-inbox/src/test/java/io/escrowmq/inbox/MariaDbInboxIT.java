@@ -29,7 +29,10 @@ class MariaDbInboxIT extends InboxContract {
     mariadb.close();
   }
 
-  /** The first release stored keys as text, so keys that differed only in trailing spaces compared as equal. */
+  /**
+   * The first release stored keys as text, so keys that differed only in trailing spaces compared
+   * as equal.
+   */
   @Test
   void aTableThatTakesOneKeyForAnotherSaysSo() throws Exception {
     DataSource source = empty();

@@ -17,7 +17,10 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the journal gives one final outcome per transaction, whether the commit or the check-back comes first. Extended for each database. */
+/**
+ * Tests that the journal gives one final outcome per transaction, whether the commit or the
+ * check-back comes first. Extended for each database.
+ */
 abstract class JournalContract {
 
   private final Journal journal = Journal.create();
@@ -87,7 +90,10 @@ abstract class JournalContract {
     assertThat(journal.hasCommitted(source, "late")).contains(false);
   }
 
-  /** A check-back waits for the committing transaction, and reports no outcome if the wait times out. */
+  /**
+   * A check-back waits for the committing transaction, and reports no outcome if the wait times
+   * out.
+   */
   @Test
   void aTransactionThatIsCommittingIsWaitedFor() throws Exception {
     try (Connection connection = transaction()) {

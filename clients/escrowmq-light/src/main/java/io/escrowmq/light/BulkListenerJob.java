@@ -6,7 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Passes a range of pulled messages to the listener on one thread, and updates the pool's counters once for the whole range. This saves the cost of one task per message when the listener is fast. If the listener fails or becomes slow, the messages that have not started go to ordinary {@link ListenerJob}s. Thread-safe. */
+/**
+ * Passes a range of pulled messages to the listener on one thread, and updates the pool's counters
+ * once for the whole range. This saves the cost of one task per message when the listener is fast.
+ * If the listener fails or becomes slow, the messages that have not started go to ordinary {@link
+ * ListenerJob}s. Thread-safe.
+ */
 final class BulkListenerJob implements Runnable {
 
   private static final int SPLIT = -1;
@@ -20,7 +25,10 @@ final class BulkListenerJob implements Runnable {
   /** The index of the first message that has not started, or {@link #SPLIT}. */
   private final AtomicInteger next;
 
-  /** Whether this job was already running at the previous {@link #splitIfSlow}. Used only by the timer thread. */
+  /**
+   * Whether this job was already running at the previous {@link #splitIfSlow}. Used only by the
+   * timer thread.
+   */
   private boolean wasSeenRunning;
 
   /** The messages of one pull, by index. */
@@ -29,7 +37,10 @@ final class BulkListenerJob implements Runnable {
 
     Received.Origin origin();
 
-    /** Returns the messages from index {@code from} up to but excluding {@code to}, for a {@link ListenerJob}. No message is requested twice. */
+    /**
+     * Returns the messages from index {@code from} up to but excluding {@code to}, for a {@link
+     * ListenerJob}. No message is requested twice.
+     */
     List<InFlightMessage> inFlight(int from, int to, boolean begun);
 
     /** Called before the first listener call. Returns false if no message may start. */
@@ -103,7 +114,10 @@ final class BulkListenerJob implements Runnable {
     return messages;
   }
 
-  /** Passes the remaining messages to ordinary jobs if this job was already running at the previous call. Called on the timer thread, at each tick of the subscription. */
+  /**
+   * Passes the remaining messages to ordinary jobs if this job was already running at the previous
+   * call. Called on the timer thread, at each tick of the subscription.
+   */
   void splitIfSlow() {
     if (wasSeenRunning) {
       splitRest();

@@ -71,7 +71,10 @@ record ClientContext(
         false);
   }
 
-  /** Sends a request that is retried only briefly. Used for periodic requests, such as heartbeats and lock renewals, where long retries would delay other work. */
+  /**
+   * Sends a request that is retried only briefly. Used for periodic requests, such as heartbeats
+   * and lock renewals, where long retries would delay other work.
+   */
   CompletableFuture<InboundFrame> sendWithShortTimeout(
       RetryingRequest.FixedOperation fixedOperation) {
     return RetryingRequest.begin(

@@ -44,7 +44,10 @@ final class ClientTcpConnection {
   private static final long SILENCE_TIMEOUT_NANOS =
       TimeUnit.MILLISECONDS.toNanos(OutboundRequest.DEFAULT_TIMEOUT_MS);
 
-  /** If a request has had no response for this long, the client asks a name server whether the broker has a new address. */
+  /**
+   * If a request has had no response for this long, the client asks a name server whether the
+   * broker has a new address.
+   */
   private static final long SUSPECT_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerEndpoint serverEndpoint;
@@ -58,7 +61,11 @@ final class ClientTcpConnection {
   private volatile long lastReceivedNanos;
   private volatile boolean acceptsRecordBatches;
 
-  /** When the server's silence began, recorded when a request times out. A value before {@code lastReceivedNanos} is obsolete, because the server has sent a frame since. Used only by the timer thread. */
+  /**
+   * When the server's silence began, recorded when a request times out. A value before {@code
+   * lastReceivedNanos} is obsolete, because the server has sent a frame since. Used only by the
+   * timer thread.
+   */
   private long missedSinceNanos;
 
   /** Receives server-initiated requests and the close event. Must not block. */

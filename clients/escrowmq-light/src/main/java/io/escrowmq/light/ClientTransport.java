@@ -42,7 +42,10 @@ final class ClientTransport {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("timer"));
 
-  /** The threads that write to sockets. Each connection uses at most one thread at a time; a thread exits after one idle minute. */
+  /**
+   * The threads that write to sockets. Each connection uses at most one thread at a time; a thread
+   * exits after one idle minute.
+   */
   private final ExecutorService writers =
       Executors.newCachedThreadPool(DaemonThreads.factory("writer"));
 

@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 /** Runs the shutdown of a client or a subscription with a deadline. */
 final class GracefulShutdown {
 
-  /** The deadline of a shutdown. It is shorter than the 30 s grace period of Kubernetes and Spring Boot. */
+  /**
+   * The deadline of a shutdown. It is shorter than the 30 s grace period of Kubernetes and Spring
+   * Boot.
+   */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private GracefulShutdown() {}

@@ -50,13 +50,20 @@ final class ListenerJob {
     return inFlight.size() - next;
   }
 
-  /** Whether this job, which waits to retry a failed message, should run again: the backoff has elapsed, or the message may have gone to another consumer. Also records progress, so that a long backoff is not reported as a stalled listener. */
+  /**
+   * Whether this job, which waits to retry a failed message, should run again: the backoff has
+   * elapsed, or the message may have gone to another consumer. Also records progress, so that a
+   * long backoff is not reported as a stalled listener.
+   */
   boolean isDue(long nowNanos) {
     fetchedBatch.recordProgress(nowNanos);
     return nowNanos - resumeNanos >= 0 || !inFlight.get(next).isValid();
   }
 
-  /** Handles the failure of a listener call that a {@link BulkListenerJob} made with all messages of this job, and then continues like {@link #run}. */
+  /**
+   * Handles the failure of a listener call that a {@link BulkListenerJob} made with all messages of
+   * this job, and then continues like {@link #run}.
+   */
   void runAfter(Throwable failure) {
     if (afterCall(inFlight, received(inFlight), failure)) {
       run();

@@ -144,7 +144,10 @@ final class ListenerPool {
     return prefetchLimiter.demand();
   }
 
-  /** Returns the counter that closing waits for: the fetched messages that are not yet acknowledged or returned to the broker, plus the pop requests in flight. */
+  /**
+   * Returns the counter that closing waits for: the fetched messages that are not yet acknowledged
+   * or returned to the broker, plus the pop requests in flight.
+   */
   AtomicInteger unsettled() {
     return unsettled;
   }
@@ -172,7 +175,11 @@ final class ListenerPool {
     }
   }
 
-  /** Submits the messages of one pull. If the listener is fast and unordered, each thread gets a range of messages as a {@link BulkListenerJob}; otherwise this method works like {@link #accept}. */
+  /**
+   * Submits the messages of one pull. If the listener is fast and unordered, each thread gets a
+   * range of messages as a {@link BulkListenerJob}; otherwise this method works like {@link
+   * #accept}.
+   */
   void acceptPulled(BulkListenerJob.Source source, int bytes) {
     int count = source.messages().size();
     int bulkSize = Math.min(count, prefetchLimiter.bulkSize());
@@ -217,7 +224,10 @@ final class ListenerPool {
     threads.execute(queuedTask(job));
   }
 
-  /** Returns the task that runs a job. The job's messages count against the prefetch limit until the task has run. */
+  /**
+   * Returns the task that runs a job. The job's messages count against the prefetch limit until the
+   * task has run.
+   */
   private Runnable queuedTask(ListenerJob job) {
     int count = job.remaining();
     prefetchLimiter.onQueued(count);
@@ -235,7 +245,10 @@ final class ListenerPool {
     }
   }
 
-  /** Records that a {@link BulkListenerJob}, which started at {@code sinceNanos}, has processed {@code count} messages. */
+  /**
+   * Records that a {@link BulkListenerJob}, which started at {@code sinceNanos}, has processed
+   * {@code count} messages.
+   */
   void onFinishedInBulk(FetchedBatch fetchedBatch, int count, long sinceNanos) {
     if (count > 0) {
       long nowNanos = clientContext.clock().nanos();
@@ -246,7 +259,12 @@ final class ListenerPool {
     }
   }
 
-  /** Submits a {@link ListenerJob} for each listener call that a {@link BulkListenerJob} has not started. The bulk job's {@code bulkSize} messages stop counting against the prefetch limit, so that one blocked call does not stop the fetching. If the pool has only one thread, the new jobs run before all waiting jobs, which keeps each queue's messages in offset order. */
+  /**
+   * Submits a {@link ListenerJob} for each listener call that a {@link BulkListenerJob} has not
+   * started. The bulk job's {@code bulkSize} messages stop counting against the prefetch limit, so
+   * that one blocked call does not stop the fetching. If the pool has only one thread, the new jobs
+   * run before all waiting jobs, which keeps each queue's messages in offset order.
+   */
   void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
     if (threads.getQueue() instanceof BlockingDeque<Runnable> deque) {
       List<Runnable> tasks = new ArrayList<>();

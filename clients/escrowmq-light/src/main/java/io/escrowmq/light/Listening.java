@@ -28,7 +28,10 @@ public final class Listening {
   private static final int MAX_THREADS = 1_024;
   private static final Duration MAX_DURATION = Duration.ofHours(12);
 
-  /** The default backoffs of ordered consumption. They are short, because a failed message blocks the later messages of its queue. */
+  /**
+   * The default backoffs of ordered consumption. They are short, because a failed message blocks
+   * the later messages of its queue.
+   */
   private static final List<Duration> ORDERED_BACKOFFS =
       IntStream.of(1, 2, 4, 8, 16, 30).mapToObj(Duration::ofSeconds).toList();
 

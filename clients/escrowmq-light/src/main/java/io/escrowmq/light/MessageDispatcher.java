@@ -37,7 +37,11 @@ final class MessageDispatcher {
   private final ClientTransport transport;
   private final int maxInFlight;
 
-  /** The number of bytes that one permit of {@code capacity} stands for. A message takes at least one permit, so the semaphore limits both the number and the total size of the messages in flight. */
+  /**
+   * The number of bytes that one permit of {@code capacity} stands for. A message takes at least
+   * one permit, so the semaphore limits both the number and the total size of the messages in
+   * flight.
+   */
   private final int unitBytes;
 
   private final boolean compress;
@@ -78,7 +82,10 @@ final class MessageDispatcher {
     });
   }
 
-  /** Starts a send, and first waits while too many messages are in flight. If the message can be sent at once, the calling thread writes the request itself, which gives the lowest latency. */
+  /**
+   * Starts a send, and first waits while too many messages are in flight. If the message can be
+   * sent at once, the calling thread writes the request itself, which gives the lowest latency.
+   */
   CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
     return send(message, true, deadlineNanos);
   }
@@ -97,7 +104,10 @@ final class MessageDispatcher {
     return send.outcome();
   }
 
-  /** Starts a send for each message, and waits whenever too many messages are in flight. If a message fails, even before it is queued, the later messages with its ordering key fail too. */
+  /**
+   * Starts a send for each message, and waits whenever too many messages are in flight. If a
+   * message fails, even before it is queued, the later messages with its ordering key fail too.
+   */
   List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     List<CompletableFuture<Sent>> all = new ArrayList<>(messages.size());
     Map<OrderingScope, PendingSend> latest = new HashMap<>();
@@ -134,7 +144,11 @@ final class MessageDispatcher {
     return send.outcome();
   }
 
-  /** Acquires the capacity for a send, waiting at most for the client's timeout. An asynchronous send also waits while too many callbacks are pending. Fails the send and returns false on timeout. For speed, the clock is read only if the send has to wait. */
+  /**
+   * Acquires the capacity for a send, waiting at most for the client's timeout. An asynchronous
+   * send also waits while too many callbacks are pending. Fails the send and returns false on
+   * timeout. For speed, the clock is read only if the send has to wait.
+   */
   private boolean acquirePaced(PendingSend send) {
     if (!Thread.currentThread().isInterrupted()
         && !waitsForCallbacks(send)
@@ -272,22 +286,11 @@ final class MessageDispatcher {
   private void fail(List<PendingSend> sends, IntFunction<ClientException> failures) {
     List<RuntimeException> each = new ArrayList<>(sends.size());
     for (PendingSend send : sends) {
-      ClientException failure = withEarlierDoubt(send, failures.apply(each.size()));
+      ClientException failure = send.withEarlierDoubt(failures.apply(each.size()));
       each.add(send.exceptionFor(failure));
       transport.emit(events -> events.sendFailed(send.message().topic(), failure.kind()));
     }
     finish(sends, (future, index) -> future.completeExceptionally(each.get(index)));
-  }
-
-  private static ClientException withEarlierDoubt(PendingSend send, ClientException failure) {
-    return send.brokerInDoubt() == null || failure.kind() == ClientException.Kind.OUTCOME_UNKNOWN
-        ? failure
-        : new ClientException(
-            ClientException.Kind.OUTCOME_UNKNOWN,
-            failure.code(),
-            "an earlier attempt may have stored message %s; the retry failed: %s"
-                .formatted(send.id(), failure.getMessage()),
-            failure);
   }
 
   private void failSuccessors(List<PendingSend> sends) {

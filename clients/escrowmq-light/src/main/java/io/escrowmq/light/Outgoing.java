@@ -40,7 +40,9 @@ public final class Outgoing {
   private final String properties;
   private final @Nullable IntUnaryOperator queue;
 
-  /** The ordering key, which is also in {@code properties}. The field saves a search for each send. */
+  /**
+   * The ordering key, which is also in {@code properties}. The field saves a search for each send.
+   */
   private final @Nullable String orderingKey;
 
   /** Whether a property or a queue selector prevents sending the message in a record batch. */

@@ -57,6 +57,21 @@ final class PendingSend extends QueuedSend {
     brokerInDoubt = broker;
   }
 
+  /**
+   * Returns the failure to report. If an earlier record batch may have stored the message, the
+   * outcome is unknown even if the last request has definitely failed.
+   */
+  ClientException withEarlierDoubt(ClientException failure) {
+    return brokerInDoubt == null || failure.kind() == ClientException.Kind.OUTCOME_UNKNOWN
+        ? failure
+        : new ClientException(
+            ClientException.Kind.OUTCOME_UNKNOWN,
+            failure.code(),
+            "an earlier attempt may have stored message %s; the retry failed: %s"
+                .formatted(id(), failure.getMessage()),
+            failure);
+  }
+
   /** Returns the exception with which the future reports a failure. */
   RuntimeException exceptionFor(ClientException failure) {
     return async ? failure : new CompletionException(failure);

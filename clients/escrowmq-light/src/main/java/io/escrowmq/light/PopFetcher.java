@@ -121,7 +121,10 @@ final class PopFetcher {
         : request.with("order", false);
   }
 
-  /** Sends a pop request. The request counts as an unsettled message until its response arrives, so that closing the subscription also waits for the messages in that response. */
+  /**
+   * Sends a pop request. The request counts as an unsettled message until its response arrives, so
+   * that closing the subscription also waits for the messages in that response.
+   */
   private void pop(int count) {
     OutboundRequest request =
         withOrderFields(

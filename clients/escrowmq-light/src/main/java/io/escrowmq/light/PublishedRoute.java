@@ -95,7 +95,11 @@ record PublishedRoute(
     return of(brokerQueueList, cluster);
   }
 
-  /** Returns this route plus the brokers of the previous route that have been missing for less than {@link #MAX_MISSING_NANOS}. Keeping their queues in the list prevents ordering keys from moving to other queues while a broker is down. */
+  /**
+   * Returns this route plus the brokers of the previous route that have been missing for less than
+   * {@link #MAX_MISSING_NANOS}. Keeping their queues in the list prevents ordering keys from moving
+   * to other queues while a broker is down.
+   */
   PublishedRoute retainingMissingBrokers(PublishedRoute before, long nowNanos) {
     List<BrokerQueues> all = new ArrayList<>(brokerQueues);
     for (BrokerQueues old : before.brokerQueues) {
@@ -109,7 +113,12 @@ record PublishedRoute(
     return of(all, cluster);
   }
 
-  /** Returns the route of a topic that does not exist yet and that a send will create. This route must be that of the template topic, which lists the brokers that create topics automatically. All clients choose the same broker, because ordering keys would move to other queues if a second broker also created the topic. */
+  /**
+   * Returns the route of a topic that does not exist yet and that a send will create. This route
+   * must be that of the template topic, which lists the brokers that create topics automatically.
+   * All clients choose the same broker, because ordering keys would move to other queues if a
+   * second broker also created the topic.
+   */
   PublishedRoute forNewTopic(String topic) {
     if (writableBrokers.isEmpty()) {
       return NONE;
@@ -190,7 +199,10 @@ record PublishedRoute(
         null);
   }
 
-  /** Returns the broker for an idempotency key or a transaction key. A key always maps to the same broker, because only the broker that has stored the key can detect a repetition. */
+  /**
+   * Returns the broker for an idempotency key or a transaction key. A key always maps to the same
+   * broker, because only the broker that has stored the key can detect a repetition.
+   */
   ServerChannel brokerOf(String key) {
     return brokerQueuesOf(key).broker();
   }

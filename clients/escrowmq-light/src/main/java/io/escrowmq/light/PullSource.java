@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceListener {
 
-  /** The tolerated clock skew between client and broker. A broadcast that starts reading a queue by time starts this much earlier, so that it misses no message. */
+  /**
+   * The tolerated clock skew between client and broker. A broadcast that starts reading a queue by
+   * time starts this much earlier, so that it misses no message.
+   */
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
 
   private final ClientContext clientContext;
@@ -29,7 +32,10 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   /** The assigned queues by topic. */
   private final Map<String, List<QueueName>> assignments = new ConcurrentHashMap<>();
 
-  /** The reader of each queue. A reader stays in this map until it has ended, so that a queue never has two readers. */
+  /**
+   * The reader of each queue. A reader stays in this map until it has ended, so that a queue never
+   * has two readers.
+   */
   private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
 
   /** The readers that are waiting for the listener pool to have capacity. */
@@ -160,7 +166,10 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
     readers.values().forEach(QueueReader::close);
   }
 
-  /** Commits the final offsets and then leaves the group. The offsets come first, because the other members take over the queues as soon as this member has left. */
+  /**
+   * Commits the final offsets and then leaves the group. The offsets come first, because the other
+   * members take over the queues as soon as this member has left.
+   */
   @Override
   public CompletableFuture<?> leave() {
     List<QueueReader> all = List.copyOf(readers.values());

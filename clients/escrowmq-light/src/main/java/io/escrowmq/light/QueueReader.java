@@ -37,7 +37,10 @@ final class QueueReader {
    */
   private static final int MAX_OFFSET_SPAN = 4_096;
 
-  /** The limit on the messages that all readers of a subscription request together. Each reader gets an equal part, but at least 256 messages, because all readers may pull at once. */
+  /**
+   * The limit on the messages that all readers of a subscription request together. Each reader gets
+   * an equal part, but at least 256 messages, because all readers may pull at once.
+   */
   private static final int MAX_REQUESTED_MESSAGES = 65_536;
 
   private static final long FAILURE_BACKOFF_MS = 1_000;
@@ -113,7 +116,11 @@ final class QueueReader {
     pullIfAllowed();
   }
 
-  /** Pulls again, unless too many fetched messages are unfinished. With ordered consumption, all fetched messages must be finished first, because a second pull could be processed by another thread at the same time. */
+  /**
+   * Pulls again, unless too many fetched messages are unfinished. With ordered consumption, all
+   * fetched messages must be finished first, because a second pull could be processed by another
+   * thread at the same time.
+   */
   private void pullIfAllowed() {
     if (full.get()
         && queueOffsetTracker.span() <= (isOrdered() ? 0 : MAX_OFFSET_SPAN)
@@ -387,7 +394,10 @@ final class QueueReader {
       pullIfAllowed();
     }
 
-    /** Drops the message and closes the reader, because the committed offset cannot advance past an unprocessed message. The queue's next reader fetches the message again. */
+    /**
+     * Drops the message and closes the reader, because the committed offset cannot advance past an
+     * unprocessed message. The queue's next reader fetches the message again.
+     */
     @Override
     public void drop() {
       if (begun) {

@@ -57,10 +57,15 @@ final class QueueRebalancer {
   private volatile @Nullable ClientException lastFailure;
   private volatile Stage stage = Stage.JOINED;
 
-  /** The operation that the next rebalance must wait for. This is the rebalance in progress or, initially, the unregistering of this client's previous subscription in the same group. */
+  /**
+   * The operation that the next rebalance must wait for. This is the rebalance in progress or,
+   * initially, the unregistering of this client's previous subscription in the same group.
+   */
   private volatile CompletableFuture<?> pendingOperation;
 
-  private enum Stage { JOINED, LEAVING,
+  private enum Stage {
+    JOINED,
+    LEAVING,
     LEFT
   }
 

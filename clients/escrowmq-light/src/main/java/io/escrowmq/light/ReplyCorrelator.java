@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 /** Sends request messages and passes their replies to the waiting threads. Thread-safe. */
 final class ReplyCorrelator {
 
-  /** How long a request waits for this client's registration with the brokers. A longer wait would not help, because a reply through an unresponsive broker is lost anyway. */
+  /**
+   * How long a request waits for this client's registration with the brokers. A longer wait would
+   * not help, because a reply through an unresponsive broker is lost anyway.
+   */
   private static final long REGISTRATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Map<String, CompletableFuture<Received>> waiting = new ConcurrentHashMap<>();

@@ -189,7 +189,10 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     }
   }
 
-  /** Sends one attempt. The timeout doubles after each timed-out attempt, so that a slow server can still respond. */
+  /**
+   * Sends one attempt. The timeout doubles after each timed-out attempt, so that a slow server can
+   * still respond.
+   */
   private void call(ClientTcpConnection connection, long remainingNanos, boolean mayBlock) {
     OutboundRequest request = operation.request(inDoubt);
     long timeoutNanos =

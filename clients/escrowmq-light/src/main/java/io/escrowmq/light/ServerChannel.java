@@ -184,7 +184,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
     }
   }
 
-  /** Sends the handshake request. Even an error response makes the connection usable, so that later requests get the same error and report it to their callers. */
+  /**
+   * Sends the handshake request. Even an error response makes the connection usable, so that later
+   * requests get the same error and report it to their callers.
+   */
   private void sendHandshake(ClientTcpConnection target) {
     target.call(
         owner.handshakeRequest(),

@@ -262,7 +262,12 @@ public final class Transaction {
     return (outcome == Outcome.COMMIT ? "committing" : "rolling back") + " transaction " + key;
   }
 
-  /** Whether the transaction key may belong to another caller's transaction, which this object must not decide. That is the case if the broker has confirmed none of this object's messages and the failure was definite. If the broker does hold messages of this object, a check-back decides them. */
+  /**
+   * Whether the transaction key may belong to another caller's transaction, which this object must
+   * not decide. That is the case if the broker has confirmed none of this object's messages and the
+   * failure was definite. If the broker does hold messages of this object, a check-back decides
+   * them.
+   */
   private boolean mayBeForeign() {
     return id == null && failure != null && failure.kind() != ClientException.Kind.OUTCOME_UNKNOWN;
   }

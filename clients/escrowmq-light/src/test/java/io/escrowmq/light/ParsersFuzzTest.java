@@ -17,7 +17,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tests that the parsers of frames, messages and JSON either accept arbitrary bytes or throw their documented exception. */
+/**
+ * Tests that the parsers of frames, messages and JSON either accept arbitrary bytes or throw their
+ * documented exception.
+ */
 final class ParsersFuzzTest {
 
   private static final Logger log = LoggerFactory.getLogger(ParsersFuzzTest.class);

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that encoded values decode to the same values, and that damaged bytes cause the documented exception. */
+/**
+ * Tests that encoded values decode to the same values, and that damaged bytes cause the documented
+ * exception.
+ */
 final class ParsersTest {
 
   private static final int ROUNDS = 2_000;

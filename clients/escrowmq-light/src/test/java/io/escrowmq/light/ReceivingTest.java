@@ -130,7 +130,10 @@ final class ReceivingTest {
     pull.answer(ProtocolCodes.SUCCESS, all.toByteArray(), "nextBeginOffset", "" + to);
   }
 
-  /** Returns the next pull of queue 0, and responds to the preceding requests for a broadcast's start offsets. */
+  /**
+   * Returns the next pull of queue 0, and responds to the preceding requests for a broadcast's
+   * start offsets.
+   */
   private ScriptedServer.ReceivedRequest nextPullOfQueueZero() throws InterruptedException {
     while (true) {
       ScriptedServer.ReceivedRequest request = server.next();
@@ -175,7 +178,8 @@ final class ReceivingTest {
     assertThat(begun).containsExactly("bad");
   }
 
-  private ScriptedServer.ReceivedRequest nextBesidesNotifications(int code) throws InterruptedException {
+  private ScriptedServer.ReceivedRequest nextBesidesNotifications(int code)
+      throws InterruptedException {
     ScriptedServer.ReceivedRequest next = server.next();
     if (next.frame().code() == ProtocolCodes.NOTIFICATION) {
       return server.next(code);
@@ -325,7 +329,10 @@ final class ReceivingTest {
     assertThat(subscription.lastError()).isEmpty();
   }
 
-  /** Responds to a broadcast's requests for queue 0 until a pull arrives, and returns that pull. Requests for queue 1 get no response. */
+  /**
+   * Responds to a broadcast's requests for queue 0 until a pull arrives, and returns that pull.
+   * Requests for queue 1 get no response.
+   */
   private ScriptedServer.ReceivedRequest nextPull() throws InterruptedException {
     while (true) {
       ScriptedServer.ReceivedRequest asked = server.next();

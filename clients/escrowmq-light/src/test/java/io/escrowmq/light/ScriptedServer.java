@@ -26,7 +26,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/** A fake name server and broker on one port. Heartbeats and route lookups get a response at once, unless the server is {@link #silent}; the test responds to all other requests. */
+/**
+ * A fake name server and broker on one port. Heartbeats and route lookups get a response at once,
+ * unless the server is {@link #silent}; the test responds to all other requests.
+ */
 final class ScriptedServer implements AutoCloseable {
 
   private static final long AWAIT_TIMEOUT_SECONDS = 30;

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a group of messages becomes ready to send, and that no sequence of outcomes reorders the messages of an ordering key. */
+/**
+ * Tests when a group of messages becomes ready to send, and that no sequence of outcomes reorders
+ * the messages of an ordering key.
+ */
 final class SendAccumulatorTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(15);

@@ -62,7 +62,10 @@ final class SendingTest {
     return EscrowClient.at(nameServer.address()).clock(clock);
   }
 
-  /** Returns a client with a short timeout. The route is fetched in advance, because the timeout of a route lookup runs in real time. */
+  /**
+   * Returns a client with a short timeout. The route is fetched in advance, because the timeout of
+   * a route lookup runs in real time.
+   */
   private EscrowClient impatient() {
     EscrowClient own = clientOf(server).timeout(SHORT_TIMEOUT).start();
     own.clientContext().topicRouteCache().of(ORDER.topic()).join();
@@ -438,7 +441,8 @@ final class SendingTest {
             transaction.sendAll(List.of(ORDER, ORDER, ORDER));
             transaction.commit();
           });
-      for (ScriptedServer.ReceivedRequest add : List.of(server.next(), server.next(), server.next())) {
+      for (ScriptedServer.ReceivedRequest add :
+          List.of(server.next(), server.next(), server.next())) {
         assertThat(add.field("transactionKey")).isEqualTo("t-1");
         add.answer(ProtocolCodes.SUCCESS, "transactionId", "x");
       }

@@ -9,7 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The token with which an application answers a step later; see {@link StepCall#token}. It contains only a digest of the token that the server expects in replies. The holder therefore cannot reply to the server directly, which would bypass the step's row in {@code escrow_step}.
+ * The token with which an application answers a step later; see {@link StepCall#token}. It contains
+ * only a digest of the token that the server expects in replies. The holder therefore cannot reply
+ * to the server directly, which would bypass the step's row in {@code escrow_step}.
  *
  * @param id the key of the step's row
  * @param proof a digest of the server's token

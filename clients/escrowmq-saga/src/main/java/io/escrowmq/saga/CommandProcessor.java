@@ -10,7 +10,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Runs a saga command through the interceptors and the handler, and produces the reply to the server. An exception becomes a failure reply, after which the server counts the attempt and resends the command. Thread-safe.
+ * Runs a saga command through the interceptors and the handler, and produces the reply to the
+ * server. An exception becomes a failure reply, after which the server counts the attempt and
+ * resends the command. Thread-safe.
  *
  * @param interceptors the first one is outermost
  */

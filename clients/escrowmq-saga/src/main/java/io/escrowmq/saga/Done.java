@@ -2,7 +2,11 @@ package io.escrowmq.saga;
 
 import java.util.List;
 
-/** The results (answers) of a saga's completed steps. A function that builds a step's command gets those of the earlier steps, and {@link EscrowSagas#answers} returns those of all steps. Immutable. */
+/**
+ * The results (answers) of a saga's completed steps. A function that builds a step's command gets
+ * those of the earlier steps, and {@link EscrowSagas#answers} returns those of all steps.
+ * Immutable.
+ */
 public final class Done {
   private final JsonMembers answers;
   private final List<String> tooLarge;

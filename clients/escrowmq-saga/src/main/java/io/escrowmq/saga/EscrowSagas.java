@@ -141,7 +141,11 @@ public final class EscrowSagas {
     return new SagaResultClient(new Wire(client), saga, key);
   }
 
-  /** Starts running the saga's functions that build a step's command from the answers of earlier steps. The server requests such a command when its step begins. The topic and the consumer group of these requests are {@code NAME-compose}. */
+  /**
+   * Starts running the saga's functions that build a step's command from the answers of earlier
+   * steps. The server requests such a command when its step begins. The topic and the consumer
+   * group of these requests are {@code NAME-compose}.
+   */
   public Subscription serve(Saga<?> saga) {
     return stepServer.serve(saga);
   }
@@ -216,7 +220,8 @@ public final class EscrowSagas {
   }
 
   /**
- * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps. See {@link #answer(String, Object)}.
+   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps.
+   * See {@link #answer(String, Object)}.
    *
    * @param reason the reason that {@link SagaEnd} reports
    * @throws IllegalStateException also if the step follows the pivot

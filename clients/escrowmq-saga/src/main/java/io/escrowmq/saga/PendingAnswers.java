@@ -6,7 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Writes the answer of a step that is {@link StepCall#answerLater answered later} to the step's row in {@code escrow_step}. Thread-safe.
+ * Writes the answer of a step that is {@link StepCall#answerLater answered later} to the step's row
+ * in {@code escrow_step}. Thread-safe.
  *
  * <p>The server is never sent such an answer directly. While the row is locked, the server is asked
  * to repeat the step's command; that command waits for the lock, and is answered from the row. The

@@ -143,7 +143,8 @@ public final class Saga<T> {
    */
   public Saga<T> within(Duration limit) {
     if (steps.isEmpty()
-        || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.position() == Position.PIVOT)) {
+        || steps.subList(0, steps.size() - 1).stream()
+            .anyMatch(it -> it.position() == Position.PIVOT)) {
       throw new IllegalArgumentException(
           "within(..) must follow the step that it limits, and steps after the pivot cannot"
               + " have a time limit");
@@ -157,7 +158,11 @@ public final class Saga<T> {
     return new Saga<>(name, input, all, composers);
   }
 
-  /** Registers the command function of a step that has been removed from the saga's definition. New sagas do not run the step, but sagas that started with the earlier definition still need the function. */
+  /**
+   * Registers the command function of a step that has been removed from the saga's definition. New
+   * sagas do not run the step, but sagas that started with the earlier definition still need the
+   * function.
+   */
   public Saga<T> retired(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(composers);
     if (all.put(checked(step), command) != null) {

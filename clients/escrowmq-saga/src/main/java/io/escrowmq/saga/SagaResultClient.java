@@ -20,7 +20,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Queries, awaits and cancels one saga. The saga is looked up on every broker, because its key does not determine its broker: a saga that starts in a transaction is stored on the broker of that transaction. Used by one thread. */
+/**
+ * Queries, awaits and cancels one saga. The saga is looked up on every broker, because its key does
+ * not determine its broker: a saga that starts in a transaction is stored on the broker of that
+ * transaction. Used by one thread.
+ */
 final class SagaResultClient {
   private static final long MAX_POLL_MS = 10_000;
   private static final long INITIAL_PAUSE_MS = 10;

@@ -127,7 +127,10 @@ public final class Step<C, A> {
     return withUndo(new FollowUp<>(work, arguments));
   }
 
-  /** Declares that the step's effect may remain when the saga is undone, for example because the step only reads or sends a notification. */
+  /**
+   * Declares that the step's effect may remain when the saga is undone, for example because the
+   * step only reads or sends a notification.
+   */
   public Step<C, A> nothingToUndo() {
     return undo((command, answer, call) -> {}, Arguments.NONE).with(Trait.NOTHING_TO_UNDO);
   }

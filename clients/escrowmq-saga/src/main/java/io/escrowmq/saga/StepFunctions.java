@@ -74,7 +74,10 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
     return json;
   }
 
-  /** Calls the step's undo function if {@code undoing} is true, and its confirm function otherwise. {@code row} is the step's current state. */
+  /**
+   * Calls the step's undo function if {@code undoing} is true, and its confirm function otherwise.
+   * {@code row} is the step's current state.
+   */
   void followUp(
       StepAttempt attempt, boolean undoing, Fence.Row row, @Nullable Connection connection)
       throws Exception {

@@ -11,7 +11,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 
 /**
- * Handles the commands of one step, which may be duplicated, late or out of order. A reply is sent only after the command's effect is committed. The reply is built only from the step's row in {@code escrow_step}, and not from the step's definition, because another version of the service may have executed the step. Thread-safe.
+ * Handles the commands of one step, which may be duplicated, late or out of order. A reply is sent
+ * only after the command's effect is committed. The reply is built only from the step's row in
+ * {@code escrow_step}, and not from the step's definition, because another version of the service
+ * may have executed the step. Thread-safe.
  *
  * @param database empty for a step that is idempotent by itself
  */
@@ -95,7 +98,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     return "attempt %1$s of %1$s failed".formatted(step().retryPolicy().maxAttempts());
   }
 
-  /** Runs the step, unless its row in {@code escrow_step} shows that it has already run or was refused. Returns the resulting row. */
+  /**
+   * Runs the step, unless its row in {@code escrow_step} shows that it has already run or was
+   * refused. Returns the resulting row.
+   */
   private Fence.Row run(StepAttempt attempt) throws Exception {
     if (database.isEmpty()) {
       return runWithoutDatabase(attempt);
@@ -204,7 +210,12 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     return row.state() == Fence.State.NEW || row.state() == Fence.State.BEGUN;
   }
 
-  /** Gives the final answer for a pivot whose time limit has expired. A step that is not done is refused, and can no longer run. The exception is an {@link Step#outside} step that has begun and whose undo cannot cancel the external call: that step runs again, because only another call reveals whether the effect has happened. */
+  /**
+   * Gives the final answer for a pivot whose time limit has expired. A step that is not done is
+   * refused, and can no longer run. The exception is an {@link Step#outside} step that has begun
+   * and whose undo cannot cancel the external call: that step runs again, because only another call
+   * reveals whether the effect has happened.
+   */
   private StepReply settle(StepAttempt attempt) throws Exception {
     if (!step().isOutside() || step().undoRemovesEffect()) {
       return replyFor(close(attempt, NOT_DONE, true));
@@ -218,7 +229,11 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     return row.state() == Fence.State.BEGUN ? execute(attempt) : replyFor(row);
   }
 
-  /** Stores the refusal of a step, and returns the step's row. The refusal must be stored before it is sent, because otherwise a duplicate of the command could still execute the step. If a duplicate has already decided the step, the row is returned unchanged. */
+  /**
+   * Stores the refusal of a step, and returns the step's row. The refusal must be stored before it
+   * is sent, because otherwise a duplicate of the command could still execute the step. If a
+   * duplicate has already decided the step, the row is returned unchanged.
+   */
   private Fence.Row close(StepAttempt attempt, String reason, boolean alsoIfPending)
       throws Exception {
     return database.isEmpty()

@@ -21,7 +21,10 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Simulates the server's side of one saga. The saga is encoded to its stored row and decoded again between any two events. Methods return the commands that the server sends. */
+/**
+ * Simulates the server's side of one saga. The saga is encoded to its stored row and decoded again
+ * between any two events. Methods return the commands that the server sends.
+ */
 final class PlayedSaga {
   private final Map<String, String> payloads = new HashMap<>();
   private final List<String> conflicts = new ArrayList<>();
@@ -51,7 +54,10 @@ final class PlayedSaga {
     return write(turn().tick(0));
   }
 
-  /** Fires the saga's next timer. A parked saga has no timer, so it gets an operator's retry instead. */
+  /**
+   * Fires the saga's next timer. A parked saga has no timer, so it gets an operator's retry
+   * instead.
+   */
   List<String> retry() {
     if (saga().status() == SagaStatus.PARKED) {
       return steer(SagaWish.Kind.RETRY);

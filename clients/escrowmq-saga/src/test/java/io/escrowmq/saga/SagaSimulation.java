@@ -19,7 +19,12 @@ import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Simulates one saga with a random definition, with the server's state machine and real step participants on a database. Messages are duplicated, delayed and reordered; services fail, refuse, and crash before and after their commits; steps are answered later; attempts and time limits run out; and operators undo the saga. */
+/**
+ * Simulates one saga with a random definition, with the server's state machine and real step
+ * participants on a database. Messages are duplicated, delayed and reordered; services fail,
+ * refuse, and crash before and after their commits; steps are answered later; attempts and time
+ * limits run out; and operators undo the saga.
+ */
 final class SagaSimulation {
   private static final int ROUGH_MOVES = 60;
   private static final int MAX_MOVES = 2_000;
@@ -31,7 +36,10 @@ final class SagaSimulation {
   private final Saga<String> definition;
   private final PlayedSaga server = new PlayedSaga();
 
-  /** All messages sent so far, in both directions. {@code underWay} has those that are not delivered yet. */
+  /**
+   * All messages sent so far, in both directions. {@code underWay} has those that are not delivered
+   * yet.
+   */
   private final List<String> sent = new ArrayList<>();
 
   private final List<String> underWay = new ArrayList<>();
@@ -90,7 +98,10 @@ final class SagaSimulation {
         : together ? saga.together(name, atStart) : saga.step(name, atStart);
   }
 
-  /** Runs the saga to its end, delivers every message once more, and returns the violated invariants. */
+  /**
+   * Runs the saga to its end, delivers every message once more, and returns the violated
+   * invariants.
+   */
   List<String> run() throws Exception {
     server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
     for (int move = 0; server.end() == null; move++) {
@@ -202,7 +213,10 @@ final class SagaSimulation {
       return waits ? call.answerLater() : "done";
     }
 
-    /** Answers or refuses the waiting step from outside. The call may be repeated, and its caller may crash. */
+    /**
+     * Answers or refuses the waiting step from outside. The call may be repeated, and its caller
+     * may crash.
+     */
     void answerLater() throws SQLException {
       if (!waits || token == null) {
         return;
@@ -282,7 +296,10 @@ final class SagaSimulation {
       }
     }
 
-    /** The service's transactions. Any other event of the simulation may happen between two transactions. */
+    /**
+     * The service's transactions. Any other event of the simulation may happen between two
+     * transactions.
+     */
     private final class Transactions implements LocalTransactions {
       private final JsonMembers command;
 

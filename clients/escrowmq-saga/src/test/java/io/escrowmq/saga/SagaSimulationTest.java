@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that every saga ends complete or undone, with each effect applied once. {@code -Descrowmq.seeds=100000} runs more seeds. */
+/**
+ * Tests that every saga ends complete or undone, with each effect applied once. {@code
+ * -Descrowmq.seeds=100000} runs more seeds.
+ */
 final class SagaSimulationTest {
   private static final int SEEDS = Integer.getInteger("escrowmq.seeds", 600);
 

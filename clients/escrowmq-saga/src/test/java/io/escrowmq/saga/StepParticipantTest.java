@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the step's row in {@code escrow_step} guards the step across versions of a service, and for steps that call an external provider. */
+/**
+ * Tests how the step's row in {@code escrow_step} guards the step across versions of a service, and
+ * for steps that call an external provider.
+ */
 final class StepParticipantTest {
   private static final String NOT_DONE = "'refused':'closed before it was done'";
 

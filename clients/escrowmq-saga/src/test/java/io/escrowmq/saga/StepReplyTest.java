@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests replies to older servers, which send no attempt number and reject a reply with unknown JSON members. */
+/**
+ * Tests replies to older servers, which send no attempt number and reject a reply with unknown JSON
+ * members.
+ */
 final class StepReplyTest {
   private static final JsonMembers OLD_SERVER = JsonMembers.of("{\"token\":\"t\"}");
 

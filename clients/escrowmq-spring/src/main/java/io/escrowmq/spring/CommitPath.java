@@ -6,7 +6,9 @@ import java.util.List;
 interface CommitPath {
 
   /**
- * Makes the messages depend on the outcome of the current transaction, for example by sending them as half messages or by inserting rows. Called within the transaction, just before the commit.
+   * Makes the messages depend on the outcome of the current transaction, for example by sending
+   * them as half messages or by inserting rows. Called within the transaction, just before the
+   * commit.
    *
    * @return the actions to run after the transaction
    * @throws SendFailedException if the messages cannot join the transaction, which then rolls back
@@ -55,7 +57,9 @@ interface CommitPath {
           public void rolledBack() {}
         };
 
-    /** Returns an instance that reports the transaction's outcome to each of the given instances. */
+    /**
+     * Returns an instance that reports the transaction's outcome to each of the given instances.
+     */
     static PendingMessages all(List<PendingMessages> parts) {
       return new PendingMessages() {
         @Override

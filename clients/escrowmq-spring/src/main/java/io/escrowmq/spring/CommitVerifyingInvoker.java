@@ -8,7 +8,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Calls a listener or saga method that runs without deduplication, which means without a row in {@code escrow_inbox} or {@code escrow_step}. If the method is {@code @Transactional}, Spring begins and ends that transaction; this class makes the call fail if the transaction was rolled back, so that the message is not acknowledged. Thread-safe.
+ * Calls a listener or saga method that runs without deduplication, which means without a row in
+ * {@code escrow_inbox} or {@code escrow_step}. If the method is {@code @Transactional}, Spring
+ * begins and ends that transaction; this class makes the call fail if the transaction was rolled
+ * back, so that the message is not acknowledged. Thread-safe.
  *
  * @param transactionName the name of the method's own transaction; empty if it has none
  */

@@ -83,7 +83,10 @@ record DeclaredTransaction(
     return source;
   }
 
-  /** Returns the transaction that commits the method's effects together with its deduplication row in {@code escrow_inbox} or {@code escrow_step}. */
+  /**
+   * Returns the transaction that commits the method's effects together with its deduplication row
+   * in {@code escrow_inbox} or {@code escrow_step}.
+   */
   MethodTransaction withRowIn(OnceInDatabase database) {
     rejectSeparateTransaction();
     rejectReadOnly();
@@ -129,9 +132,12 @@ record DeclaredTransaction(
   /** Returns whether Spring applies the declaration, through a proxy or through AspectJ. */
   private boolean isApplied() {
     boolean bypassesProxy =
-        AopUtils.isCglibProxy(validator.bean()) && Modifier.isFinal(validator.method().getModifiers());
+        AopUtils.isCglibProxy(validator.bean())
+            && Modifier.isFinal(validator.method().getModifiers());
     return (interceptor.isPresent() && !bypassesProxy)
-        || validator.beans().containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
+        || validator
+            .beans()
+            .containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
         || validator
             .beans()
             .containsBean(TransactionManagementConfigUtils.JTA_TRANSACTION_ASPECT_BEAN_NAME);
@@ -147,7 +153,9 @@ record DeclaredTransaction(
   private void rejectSeparateTransaction() {
     Optional<Propagation> leaving =
         Arrays.stream(Propagation.values())
-            .filter(it -> it.value() == attribute.getPropagationBehavior() && SEPARATE_PROPAGATIONS.contains(it))
+            .filter(it ->
+                it.value() == attribute.getPropagationBehavior()
+                    && SEPARATE_PROPAGATIONS.contains(it))
             .findFirst();
     if (leaving.isPresent()) {
       throw refusal(
@@ -235,7 +243,10 @@ record DeclaredTransaction(
             + OR_WITHOUT_INBOX);
   }
 
-  /** Returns the transaction manager that Spring would use for the method, with the same precedence as {@code TransactionAspectSupport.determineTransactionManager}. */
+  /**
+   * Returns the transaction manager that Spring would use for the method, with the same precedence
+   * as {@code TransactionAspectSupport.determineTransactionManager}.
+   */
   private Optional<TransactionManager> manager() {
     try {
       String qualifier = attribute.getQualifier();
@@ -253,7 +264,10 @@ record DeclaredTransaction(
     }
   }
 
-  /** Returns the transaction manager that a {@code @Qualifier} on the bean's class names. As in Spring, a qualifier that matches no manager is ignored. */
+  /**
+   * Returns the transaction manager that a {@code @Qualifier} on the bean's class names. As in
+   * Spring, a qualifier that matches no manager is ignored.
+   */
   private Optional<TransactionManager> managerOfClass() {
     String qualifier = BeanFactoryAnnotationUtils.getQualifierValue(validator.targetClass());
     try {
@@ -271,7 +285,10 @@ record DeclaredTransaction(
         .map(TransactionManagementConfigurer::annotationDrivenTransactionManager);
   }
 
-  /** Returns the only or the primary transaction manager. If there are several and Spring applies the declaration, throws {@link NoUniqueBeanDefinitionException}, as Spring would at each call. */
+  /**
+   * Returns the only or the primary transaction manager. If there are several and Spring applies
+   * the declaration, throws {@link NoUniqueBeanDefinitionException}, as Spring would at each call.
+   */
   private @Nullable TransactionManager uniqueManager() {
     var managers = validator.beans().getBeanProvider(TransactionManager.class);
     return isApplied() ? managers.getObject() : managers.getIfUnique();
@@ -283,6 +300,7 @@ record DeclaredTransaction(
   }
 
   private SetupException refusal(String problem, String remedy) {
-    return new SetupException("@Transactional of " + validator.method() + " has " + problem, remedy);
+    return new SetupException(
+        "@Transactional of " + validator.method() + " has " + problem, remedy);
   }
 }

@@ -17,12 +17,18 @@ import java.util.Optional;
  */
 record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) implements CommitPath {
 
-  /** Calls the function {@code escrowmq_send}. The parameters are the topic, body, keys, tag, header names, header values, ordering key and delivery time. */
+  /**
+   * Calls the function {@code escrowmq_send}. The parameters are the topic, body, keys, tag, header
+   * names, header values, ordering key and delivery time.
+   */
   private static final String SEND =
       "select escrowmq_send(?, ?, message_keys => ?, tags => ?, properties => jsonb_object(?, ?),"
           + " ordering_key => ?, deliver_at => ?)";
 
-  /** Inserts one row per message. The rows commit or roll back with the transaction, so no action is needed afterwards. */
+  /**
+   * Inserts one row per message. The rows commit or roll back with the transaction, so no action is
+   * needed afterwards.
+   */
   @Override
   public PendingMessages hold(List<MessageDraft> messages) {
     return write(

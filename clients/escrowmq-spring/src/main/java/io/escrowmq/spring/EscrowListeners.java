@@ -176,7 +176,10 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /** Returns the client for the listeners. They share the client of the application's {@link Outbox}, with its connections and threads, if that client uses the same servers. */
+  /**
+   * Returns the client for the listeners. They share the client of the application's {@link
+   * Outbox}, with its connections and threads, if that client uses the same servers.
+   */
   private SharedClient client(BeanFactory factory) {
     ServerAddress servers = address.getObject();
     Outbox outbox = factory.getBeanProvider(Outbox.class).getIfUnique();
@@ -221,7 +224,10 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return all;
   }
 
-  /** Stops all listeners, and waits for their messages in progress. The lock is not held during the wait, because a listener that is finishing its last message may call {@link #pause}. */
+  /**
+   * Stops all listeners, and waits for their messages in progress. The lock is not held during the
+   * wait, because a listener that is finishing its last message may call {@link #pause}.
+   */
   @Override
   public void stop() {
     List<CompletableFuture<?>> ends = new ArrayList<>();

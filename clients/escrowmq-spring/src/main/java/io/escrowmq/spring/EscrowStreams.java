@@ -32,7 +32,10 @@ public final class EscrowStreams implements SmartLifecycle {
   /** The running instances by topology name. */
   private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
 
-  /** The instances that have been started, by topology name. Stopped instances stay in this map, because requests in flight during the shutdown may still read their tables. */
+  /**
+   * The instances that have been started, by topology name. Stopped instances stay in this map,
+   * because requests in flight during the shutdown may still read their tables.
+   */
   private final Map<String, Streams> started = new ConcurrentSkipListMap<>();
 
   /**

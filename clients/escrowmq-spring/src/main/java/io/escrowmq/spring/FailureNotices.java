@@ -10,7 +10,11 @@ import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Duration;
 import java.time.Instant;
 
-/** In request-reply, tells the requester that the listener has failed, with a special reply called a notice. Replies can be lost silently, so the requester confirms the notice with a reply of its own. The request is redelivered unless that confirmation arrives. Stateless. */
+/**
+ * In request-reply, tells the requester that the listener has failed, with a special reply called a
+ * notice. Replies can be lost silently, so the requester confirms the notice with a reply of its
+ * own. The request is redelivered unless that confirmation arrives. Stateless.
+ */
 final class FailureNotices {
 
   /** A request property: the requester supports notices. */

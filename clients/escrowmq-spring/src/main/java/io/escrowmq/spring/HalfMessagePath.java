@@ -57,7 +57,10 @@ final class HalfMessagePath implements CommitPath {
     this.decisionReporter = new DecisionReporter(keys -> journal.forget(database.source(), keys));
   }
 
-  /** Sends the messages as half messages. A server transaction holds at most {@link #MAX_MESSAGES} messages, so several may be needed; the one database commit decides all of them. */
+  /**
+   * Sends the messages as half messages. A server transaction holds at most {@link #MAX_MESSAGES}
+   * messages, so several may be needed; the one database commit decides all of them.
+   */
   @Override
   public PendingMessages hold(List<MessageDraft> messages) {
     List<PendingMessages> parts = new ArrayList<>();
@@ -143,7 +146,10 @@ final class HalfMessagePath implements CommitPath {
     }
   }
 
-  /** Connects, and loads the classes of a transactional send in advance. For that, a dummy message is sent in a database transaction that is rolled back; the message never reaches a server. */
+  /**
+   * Connects, and loads the classes of a transactional send in advance. For that, a dummy message
+   * is sent in a database transaction that is rolled back; the message never reaches a server.
+   */
   @Override
   public void connect() {
     Transactions there = connected();

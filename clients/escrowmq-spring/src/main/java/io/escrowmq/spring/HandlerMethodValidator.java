@@ -50,7 +50,10 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
           "org.springframework.retry.annotation.Retryable",
           "io.github.resilience4j.retry.annotation.Retry");
 
-  /** The return types of asynchronous methods. The types of optional libraries are given by name, because their classes may be absent. */
+  /**
+   * The return types of asynchronous methods. The types of optional libraries are given by name,
+   * because their classes may be absent.
+   */
   private static final Set<String> ASYNC_RESULTS =
       Set.of(
           Future.class.getName(),
@@ -73,7 +76,9 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
 
   private static final Set<String> NO_RESULT = Set.of("void", "java.lang.Void", "kotlin.Unit");
 
-  /** Returns the validator of a method, and rejects a method that returns before its work is done. */
+  /**
+   * Returns the validator of a method, and rejects a method that returns before its work is done.
+   */
   static HandlerMethodValidator of(ConfigurableBeanFactory beans, Object bean, Method method) {
     Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
     HandlerMethodValidator validator =
@@ -88,7 +93,8 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
   }
 
   /**
- * Rejects an undo or confirm method that returns a value, because the value would be ignored. An author who knows Seata might expect {@code false} to request a retry.
+   * Rejects an undo or confirm method that returns a value, because the value would be ignored. An
+   * author who knows Seata might expect {@code false} to request a retry.
    *
    * @param annotation the method's annotation, such as {@code @Undo}
    */
@@ -125,7 +131,10 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
     }
   }
 
-  /** Returns the invoker for a method that runs without a deduplication row in {@code escrow_inbox} or {@code escrow_step}. */
+  /**
+   * Returns the invoker for a method that runs without a deduplication row in {@code escrow_inbox}
+   * or {@code escrow_step}.
+   */
   CommitVerifyingInvoker callWithoutRow() {
     return new CommitVerifyingInvoker(
         DeclaredTransaction.of(this).flatMap(DeclaredTransaction::nameWithoutRow));
@@ -206,7 +215,9 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
   }
 
   /**
- * Returns the result of a call, and waits for it if it is a future. The check at startup rejects asynchronous return types, but cannot detect a future from a method that is declared to return {@code Object}.
+   * Returns the result of a call, and waits for it if it is a future. The check at startup rejects
+   * asynchronous return types, but cannot detect a future from a method that is declared to return
+   * {@code Object}.
    *
    * @throws ExecutionException if that work fails
    * @throws IllegalStateException if the result is work that has not started, such as a {@code

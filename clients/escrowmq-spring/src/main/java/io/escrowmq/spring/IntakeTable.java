@@ -30,14 +30,21 @@ record IntakeTable(
     String notifyRelay,
     AtomicLong checkedNanos) {
 
-  /** Finds the schema of the function {@code escrowmq_send}. Matches only the known version of the function, because another version or a modified function may do more than insert a row. */
+  /**
+   * Finds the schema of the function {@code escrowmq_send}. Matches only the known version of the
+   * function, because another version or a modified function may do more than insert a row.
+   */
   private static final String FIND =
       "select quote_ident(n.nspname) from pg_proc p join pg_namespace n on n.oid = p.pronamespace"
           + " where p.oid = to_regprocedure('escrowmq_send(text, bytea, text, text, jsonb, text,"
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
 
-  /** The interval between checks whether the server's outbox relay, which moves the table's rows to their topics, is idle and must be notified. After moving a row, the relay keeps polling for longer than this interval. */
+  /**
+   * The interval between checks whether the server's outbox relay, which moves the table's rows to
+   * their topics, is idle and must be notified. After moving a row, the relay keeps polling for
+   * longer than this interval.
+   */
   private static final long RELAY_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
@@ -47,7 +54,11 @@ record IntakeTable(
 
   private static final int MAX_BODY_BYTES = 4 << 20;
 
-  /** The maximum number of headers of a directly inserted message. This limit and {@link #MAX_TEXT_CHARS} are so low that the message meets all limits of {@code escrowmq_send}, whatever characters it contains. */
+  /**
+   * The maximum number of headers of a directly inserted message. This limit and {@link
+   * #MAX_TEXT_CHARS} are so low that the message meets all limits of {@code escrowmq_send},
+   * whatever characters it contains.
+   */
   private static final int MAX_HEADERS = 10;
 
   private static final int MAX_TEXT_CHARS = 340;

@@ -48,7 +48,10 @@ final class ListenerAttempt {
     return committed;
   }
 
-  /** Runs an interceptor or the listener method. If it fails, records its MDC for the log line of the failure, unless a call nested in it has already recorded one. */
+  /**
+   * Runs an interceptor or the listener method. If it fails, records its MDC for the log line of
+   * the failure, unless a call nested in it has already recorded one.
+   */
   @Nullable Object run(Callable<@Nullable Object> part) throws Exception {
     try {
       return part.call();

@@ -17,7 +17,10 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  */
 record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
 
-  /** The number of deliveries before a message of an unordered listener becomes a dead letter, unless the application sets another number. */
+  /**
+   * The number of deliveries before a message of an unordered listener becomes a dead letter,
+   * unless the application sets another number.
+   */
   private static final int DEFAULT_MAX_ATTEMPTS = 16;
 
   /** The maximum number of messages that a server returns for one pull. */
@@ -89,7 +92,10 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         defaults.autoStartup());
   }
 
-  /** Rejects an invalid topic or group name. A listener would otherwise wait forever for a topic that cannot exist. */
+  /**
+   * Rejects an invalid topic or group name. A listener would otherwise wait forever for a topic
+   * that cannot exist.
+   */
   private static void checkName(String description, String name) {
     rejectIf(
         !NAME.matcher(name).matches(),

@@ -80,7 +80,10 @@ record ListenerInvoker(
             listenerConfig.group(), messages, () -> invokeChain(messages, attempt, next + 1)));
   }
 
-  /** Sends the method's result to the requester. A failure is only logged, because the method's effects are already complete and the request must not be redelivered. */
+  /**
+   * Sends the method's result to the requester. A failure is only logged, because the method's
+   * effects are already complete and the request must not be redelivered.
+   */
   private void reply(Received message, Object answer) {
     try {
       ListenerReplies.reply(message, collaborators.template().get().converted(answer));
@@ -102,7 +105,9 @@ record ListenerInvoker(
   /**
    * Decides and logs the next step.
    *
-   * @param committed whether the listener's transaction has committed despite the failure. The message must then neither become a dead letter nor be reported as failed to a requester, because the application would compensate or repeat an effect that has happened
+   * @param committed whether the listener's transaction has committed despite the failure. The
+   *     message must then neither become a dead letter nor be reported as failed to a requester,
+   *     because the application would compensate or repeat an effect that has happened
    */
   private Verdict verdict(Received message, Throwable thrown, boolean committed) {
     Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);

@@ -28,7 +28,10 @@ record ListenerRetryPolicy(
 
   static final int UNLIMITED = Integer.MAX_VALUE;
 
-  /** The maximum delay before an ordered listener retries a message. It is short, because all later messages of the queue wait too. */
+  /**
+   * The maximum delay before an ordered listener retries a message. It is short, because all later
+   * messages of the queue wait too.
+   */
   static final Duration MAX_ORDERED_BACK_OFF = Duration.ofSeconds(30);
 
   /** The minimum delay before an unordered message is redelivered. */
@@ -45,12 +48,20 @@ record ListenerRetryPolicy(
     this(maxAttempts, backOffs, notRetried, false);
   }
 
-  /** Returns the policy of an {@link EscrowDeadLetters} method. The default delays are set explicitly, because the server would choose a delay from the message's total number of attempts, which includes those of the original listener. */
+  /**
+   * Returns the policy of an {@link EscrowDeadLetters} method. The default delays are set
+   * explicitly, because the server would choose a delay from the message's total number of
+   * attempts, which includes those of the original listener.
+   */
   static ListenerRetryPolicy forDeadLetters(int maxAttempts) {
     return new ListenerRetryPolicy(maxAttempts, DelayLevels.defaultBackoffs(), List.of(), true);
   }
 
-  /** Returns the attempt limit for the light client. A dead-letter listener gets no limit there, because the client's count includes the attempts of the original listener; {@link ListenerInvoker} applies its limit instead. */
+  /**
+   * Returns the attempt limit for the light client. A dead-letter listener gets no limit there,
+   * because the client's count includes the attempts of the original listener; {@link
+   * ListenerInvoker} applies its limit instead.
+   */
   int limit() {
     return ofDeadLetters ? UNLIMITED : maxAttempts;
   }
@@ -61,7 +72,12 @@ record ListenerRetryPolicy(
     return message.attempt() - (ofDeadLetters ? stored - failuresAsDeadLetter(message, stored) : 0);
   }
 
-  /** Returns the number of failed attempts since the message became a dead letter. The property {@link #HISTORY} lists all failed attempts except the one that made the message a dead letter, so the consecutive numbers after that gap belong to the dead-letter listener. If the server keeps no history, all attempts count, so that the retries end. */
+  /**
+   * Returns the number of failed attempts since the message became a dead letter. The property
+   * {@link #HISTORY} lists all failed attempts except the one that made the message a dead letter,
+   * so the consecutive numbers after that gap belong to the dead-letter listener. If the server
+   * keeps no history, all attempts count, so that the retries end.
+   */
   private static int failuresAsDeadLetter(Received deadLetter, int all) {
     if (!deadLetter.topic().equals(deadLetter.property(PropertyCodec.RETRY_TOPIC).orElse(""))) {
       return 0;

@@ -1,6 +1,5 @@
 package io.escrowmq.spring;
 
-import java.util.function.Function;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 record MessageObservations(ObservationRegistry registry) {
 
   private static final String SYSTEM = "escrowmq";
-
-  
 
   /**
    * Observes a send.
@@ -51,7 +49,10 @@ record MessageObservations(ObservationRegistry registry) {
     return observed;
   }
 
-  /** Stops the observation when the send completes, and then completes the caller's future. In this order, the caller finds the finished send in the metrics. */
+  /**
+   * Stops the observation when the send completes, and then completes the caller's future. In this
+   * order, the caller finds the finished send in the metrics.
+   */
   private static <T> void stopWith(
       CompletableFuture<T> result, Observation observation, CompletableFuture<T> observed) {
     CompletableFuture<?> unused =
@@ -77,7 +78,10 @@ record MessageObservations(ObservationRegistry registry) {
    * @param stop stops the observation if the send returns
    */
   private <T> T observe(
-      MessageDraft message, String group, Function<MessageDraft, T> sending, BiConsumer<T, Observation> stop) {
+      MessageDraft message,
+      String group,
+      Function<MessageDraft, T> sending,
+      BiConsumer<T, Observation> stop) {
     Map<String, String> headers = new LinkedHashMap<>(message.headers());
     SenderContext<Map<String, String>> context =
         new SenderContext<>(

@@ -37,7 +37,10 @@ record ObservingStepInterceptor(ObservationRegistry registry, List<ReceiveInterc
     return result;
   }
 
-  /** Calls the interceptors from {@code index} on, and then the step. The topic is passed as the consumer group, because a step's group has the name of its topic. */
+  /**
+   * Calls the interceptors from {@code index} on, and then the step. The topic is passed as the
+   * consumer group, because a step's group has the name of its topic.
+   */
   private @Nullable Object proceed(
       int index, IncomingMessage message, Callable<@Nullable Object> step) throws Exception {
     if (index == interceptors.size()) {

@@ -123,7 +123,10 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
-  /** Whether a message can join the current thread's transaction. False in after-completion callbacks, because the transaction has ended by then. */
+  /**
+   * Whether a message can join the current thread's transaction. False in after-completion
+   * callbacks, because the transaction has ended by then.
+   */
   private static boolean inTransaction() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive();

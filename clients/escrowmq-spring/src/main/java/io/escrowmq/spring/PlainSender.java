@@ -18,7 +18,10 @@ record PlainSender(SharedClient client) {
     }
   }
 
-  /** Sends a message without waiting for the response. Blocks only while too many messages are unacknowledged. */
+  /**
+   * Sends a message without waiting for the response. Blocks only while too many messages are
+   * unacknowledged.
+   */
   CompletableFuture<SendReceipt> sendAsync(MessageDraft draft) {
     CompletableFuture<SendReceipt> stored = new CompletableFuture<>();
     try {

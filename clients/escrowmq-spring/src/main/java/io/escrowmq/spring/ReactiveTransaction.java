@@ -22,7 +22,10 @@ final class ReactiveTransaction {
     CURRENT.remove();
   }
 
-  /** Whether the calling code runs within a reactive transaction. False in after-completion callbacks. */
+  /**
+   * Whether the calling code runs within a reactive transaction. False in after-completion
+   * callbacks.
+   */
   static boolean isActive() {
     TransactionContext context = CURRENT.get();
     return context != null

@@ -158,8 +158,8 @@ public class Sagas implements BeanFactoryAware {
   }
 
   /**
-   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps. See {@link
-   * #answer}.
+   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps.
+   * See {@link #answer}.
    *
    * @param reason the reason that the saga's end reports
    * @throws IllegalStateException also if the step follows the pivot

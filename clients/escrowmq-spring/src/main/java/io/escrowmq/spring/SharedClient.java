@@ -46,7 +46,10 @@ final class SharedClient implements AutoCloseable {
     return group;
   }
 
-  /** Returns the client, and starts it on first use. Throws {@link IllegalStateException} after {@link #close}. */
+  /**
+   * Returns the client, and starts it on first use. Throws {@link IllegalStateException} after
+   * {@link #close}.
+   */
   EscrowClient get() {
     EscrowClient running = client;
     return running == null ? start() : running;

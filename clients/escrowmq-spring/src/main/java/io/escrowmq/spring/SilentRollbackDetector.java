@@ -70,12 +70,19 @@ final class SilentRollbackDetector implements TransactionSynchronization {
     verifier.schedule();
   }
 
-  /** Like {@link #require}, for a transaction whose last statement is EscrowMQ's own, such as the insert of a journal row. That statement already fails in an aborted PostgreSQL transaction, which saves an extra query. */
+  /**
+   * Like {@link #require}, for a transaction whose last statement is EscrowMQ's own, such as the
+   * insert of a journal row. That statement already fails in an aborted PostgreSQL transaction,
+   * which saves an extra query.
+   */
   static void requireAfterOwnStatement() {
     current().schedule();
   }
 
-  /** Called after a statement has shown that the transaction is still intact. Schedules another check just before the commit if before-commit callbacks could still break the transaction. */
+  /**
+   * Called after a statement has shown that the transaction is still intact. Schedules another
+   * check just before the commit if before-commit callbacks could still break the transaction.
+   */
   static void verifiedSoFar() throws SQLException {
     if (TransactionSynchronizationManager.isSynchronizationActive()
         && (hasApplicationCallbacks() || find().filter(it -> it.required).isPresent())) {
@@ -135,7 +142,11 @@ final class SilentRollbackDetector implements TransactionSynchronization {
     withSavepoint.add(holder);
   }
 
-  /** Throws {@link IllegalStateException} if the database has already ended the transaction. A {@code TransactionException} would be wrong here: Spring would take it for a failed commit, skip the rollback, and then commit by restoring auto-commit. */
+  /**
+   * Throws {@link IllegalStateException} if the database has already ended the transaction. A
+   * {@code TransactionException} would be wrong here: Spring would take it for a failed commit,
+   * skip the rollback, and then commit by restoring auto-commit.
+   */
   private void verify() {
     boolean probe = needsStatement || hasApplicationCallbacks();
     for (ConnectionHolder holder : connections(transaction)) {

@@ -23,7 +23,10 @@ import org.springframework.util.ReflectionUtils;
 final class StepConnectionLimit {
   private static final Logger log = LoggerFactory.getLogger(StepConnectionLimit.class);
 
-  /** The methods that return the maximum pool size in HikariCP, DBCP, Tomcat, Druid, Oracle UCP and c3p0. */
+  /**
+   * The methods that return the maximum pool size in HikariCP, DBCP, Tomcat, Druid, Oracle UCP and
+   * c3p0.
+   */
   private static final List<String> SIZE_GETTERS =
       List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize");
 

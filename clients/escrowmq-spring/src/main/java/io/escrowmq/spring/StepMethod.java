@@ -22,7 +22,10 @@ import org.springframework.util.ReflectionUtils;
  * @param caller verifies the method's own transaction, if the method runs without a step's row
  */
 record StepMethod(
-    HandlerMethodValidator validator, Method method, Method callable, CommitVerifyingInvoker caller) {
+    HandlerMethodValidator validator,
+    Method method,
+    Method callable,
+    CommitVerifyingInvoker caller) {
 
   static StepMethod of(ConfigurableBeanFactory beans, Object bean, Method method) {
     Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());

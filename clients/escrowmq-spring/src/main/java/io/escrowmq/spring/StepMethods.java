@@ -107,7 +107,9 @@ final class StepMethods {
       });
     }
     undos.values().forEach(undo -> undo.validator().requireVoid("@Undo"));
-    confirmations.values().forEach(confirmation -> confirmation.validator().requireVoid("@Confirm"));
+    confirmations
+        .values()
+        .forEach(confirmation -> confirmation.validator().requireVoid("@Confirm"));
     return steps.keySet().stream().map(name -> declared(name, database)).toList();
   }
 

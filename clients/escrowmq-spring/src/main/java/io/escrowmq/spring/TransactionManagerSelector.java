@@ -23,7 +23,10 @@ record TransactionManagerSelector(
     THIS,
     /** Another database, or a resource of Kafka, JMS or the like. */
     OTHER,
-    /** The resource is unknown, as with JTA or a chained manager. Each delivery then checks that its transaction includes the database. */
+    /**
+     * The resource is unknown, as with JTA or a chained manager. Each delivery then checks that its
+     * transaction includes the database.
+     */
     PERHAPS
   }
 

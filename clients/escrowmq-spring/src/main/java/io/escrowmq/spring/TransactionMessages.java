@@ -118,7 +118,10 @@ final class TransactionMessages implements TransactionSynchronization {
     hold();
   }
 
-  /** Records that the before-commit callbacks have run. A message that is sent later can join the transaction only if the transaction manager is registered with {@link WatchedTransactions}. */
+  /**
+   * Records that the before-commit callbacks have run. A message that is sent later can join the
+   * transaction only if the transaction manager is registered with {@link WatchedTransactions}.
+   */
   @Override
   public void beforeCompletion() {
     committing = false;

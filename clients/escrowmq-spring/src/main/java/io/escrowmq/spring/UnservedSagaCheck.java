@@ -9,7 +9,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
-/** Warns if the application starts a saga that builds commands from earlier answers, but has not declared the saga as a bean. Only the functions of {@link Saga} beans are run, so the saga would stall at such a step. The start is not rejected, because another application may have the bean. Thread-safe. */
+/**
+ * Warns if the application starts a saga that builds commands from earlier answers, but has not
+ * declared the saga as a bean. Only the functions of {@link Saga} beans are run, so the saga would
+ * stall at such a step. The start is not rejected, because another application may have the bean.
+ * Thread-safe.
+ */
 final class UnservedSagaCheck {
   private static final Logger log = LoggerFactory.getLogger(Sagas.class);
   private static final int MAX_REMEMBERED_NAMES = 1_000;

@@ -40,7 +40,10 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return bean;
   }
 
-  /** Whether the class is a JTA transaction manager. Compares class names, because loading {@code JtaTransactionManager} needs the JTA API, which most applications lack. */
+  /**
+   * Whether the class is a JTA transaction manager. Compares class names, because loading {@code
+   * JtaTransactionManager} needs the JTA API, which most applications lack.
+   */
   static boolean isGlobal(Class<?> manager) {
     for (Class<?> type = manager; type != null; type = type.getSuperclass()) {
       if (type.getName().equals(JTA)) {
@@ -85,7 +88,11 @@ public final class WatchedTransactions implements BeanPostProcessor {
       }
     }
 
-    /** Notifies the transaction's {@link CurrentTransaction} just before the commit. Spring calls this method after all synchronization callbacks. An exception here causes a rollback, whereas Spring only logs one from {@code beforeCompletion}. */
+    /**
+     * Notifies the transaction's {@link CurrentTransaction} just before the commit. Spring calls
+     * this method after all synchronization callbacks. An exception here causes a rollback, whereas
+     * Spring only logs one from {@code beforeCompletion}.
+     */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {

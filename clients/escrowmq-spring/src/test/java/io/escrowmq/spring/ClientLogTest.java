@@ -13,7 +13,10 @@ import org.apache.rocketmq.logging.ch.qos.logback.core.spi.FilterReply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests when the official client's log is redirected. {@code ApplicationKillsIT} checks the redirected output. */
+/**
+ * Tests when the official client's log is redirected. {@code ApplicationKillsIT} checks the
+ * redirected output.
+ */
 class ClientLogTest {
 
   private static final String CONFIGURATION = "rmq.logback.configurationFile";

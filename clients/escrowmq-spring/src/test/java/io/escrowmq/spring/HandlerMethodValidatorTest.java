@@ -32,7 +32,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 
-/** Tests the setups that need their own application context, and that the method matrix tests of the starter therefore do not cover. */
+/**
+ * Tests the setups that need their own application context, and that the method matrix tests of the
+ * starter therefore do not cover.
+ */
 class HandlerMethodValidatorTest {
 
   private final DataSource source = new DriverManagerDataSource("jdbc:h2:mem:guard");

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
-/** Tests which failures of a listener are reported to the requester. {@code SendsIT} tests the reporting itself. */
+/**
+ * Tests which failures of a listener are reported to the requester. {@code SendsIT} tests the
+ * reporting itself.
+ */
 class ListenerRepliesTest {
 
   @Test

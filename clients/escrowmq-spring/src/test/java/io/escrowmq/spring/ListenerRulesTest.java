@@ -30,7 +30,10 @@ import org.springframework.messaging.handler.annotation.support.DefaultMessageHa
 import org.springframework.messaging.support.GenericMessage;
 import reactor.core.publisher.Mono;
 
-/** Tests how listener annotations become subscriptions, and how Spring messages become server messages. */
+/**
+ * Tests how listener annotations become subscriptions, and how Spring messages become server
+ * messages.
+ */
 class ListenerRulesTest {
 
   @EscrowListener(topic = "t", group = "plain")
@@ -184,7 +187,10 @@ class ListenerRulesTest {
         .isInstanceOf(SetupException.class);
   }
 
-  /** The message of an asynchronous method would be acknowledged although its work might never be done. */
+  /**
+   * The message of an asynchronous method would be acknowledged although its work might never be
+   * done.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"later", "reactive"})
   void workThatNobodyWaitsForIsRefused(String method) {

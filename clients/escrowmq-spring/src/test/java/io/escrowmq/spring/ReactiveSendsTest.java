@@ -14,7 +14,10 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests that a send within a reactive transaction is rejected, because the message would survive a rollback. */
+/**
+ * Tests that a send within a reactive transaction is rejected, because the message would survive a
+ * rollback.
+ */
 class ReactiveSendsTest {
 
   private static final MessageDraft MESSAGE = Drafts.of("reactive");

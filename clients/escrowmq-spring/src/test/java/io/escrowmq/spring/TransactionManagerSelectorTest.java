@@ -13,7 +13,10 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 
-/** Tests that listeners get the transaction manager of their database, or that the application fails to start. */
+/**
+ * Tests that listeners get the transaction manager of their database, or that the application fails
+ * to start.
+ */
 class TransactionManagerSelectorTest {
 
   private final DataSource bank = new JdbcDataSource();
@@ -22,7 +25,10 @@ class TransactionManagerSelectorTest {
       new DataSourceTransactionManager(new JdbcDataSource());
   private final PlatformTransactionManager ofKafka = new Broker();
 
-  /** The transaction manager of a resource other than a JDBC database, such as Kafka, JMS or MongoDB. */
+  /**
+   * The transaction manager of a resource other than a JDBC database, such as Kafka, JMS or
+   * MongoDB.
+   */
   private static final class Broker extends AbstractPlatformTransactionManager
       implements ResourceTransactionManager {
 

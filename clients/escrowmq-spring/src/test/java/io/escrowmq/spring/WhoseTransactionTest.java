@@ -24,7 +24,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests which transaction a message joins, and how late the message can still join it. Needs no server. */
+/**
+ * Tests which transaction a message joins, and how late the message can still join it. Needs no
+ * server.
+ */
 class WhoseTransactionTest {
 
   private static final byte[] BODY = {1};
@@ -58,7 +61,9 @@ class WhoseTransactionTest {
     }
   }
 
-  /** Returns a database whose connections have auto-commit on, or off as is usual with Hibernate. */
+  /**
+   * Returns a database whose connections have auto-commit on, or off as is usual with Hibernate.
+   */
   private static DataSource database(String name, boolean autoCommit) {
     JdbcDataSource source = new JdbcDataSource();
     source.setUrl("jdbc:h2:mem:whose-" + name + ";DB_CLOSE_DELAY=-1");
@@ -172,7 +177,9 @@ class WhoseTransactionTest {
     assertThat(sql.queryForObject("select count(*) from payment", Integer.class)).isZero();
   }
 
-  /** Two applications share a producer group if they have the same name, or if neither has a name. */
+  /**
+   * Two applications share a producer group if they have the same name, or if neither has a name.
+   */
   @Test
   void whoHasAnotherDatabaseDoesNotKnowWhatBecameOfATransaction() throws Exception {
     HalfMessagePath here = answering(first);

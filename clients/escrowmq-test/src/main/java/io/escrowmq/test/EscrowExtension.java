@@ -38,7 +38,10 @@ final class EscrowExtension
     }
   }
 
-  /** Closes the test class's server. JUnit 5.12 does not close an {@link AutoCloseable} in its store automatically. */
+  /**
+   * Closes the test class's server. JUnit 5.12 does not close an {@link AutoCloseable} in its store
+   * automatically.
+   */
   @Override
   public void afterAll(ExtensionContext context) {
     EscrowServer server =

@@ -87,7 +87,10 @@ final class ServerJar {
     }
   }
 
-  /** Extracts the server's files. The main jar is moved into place last, so its presence proves that the extraction is complete. */
+  /**
+   * Extracts the server's files. The main jar is moved into place last, so its presence proves that
+   * the extraction is complete.
+   */
   private static void unpack(JarFile jar, List<JarEntry> files, Path home) throws IOException {
     for (JarEntry entry : files) {
       Path target = home.resolve(entry.getName().substring(INSIDE.length())).normalize();

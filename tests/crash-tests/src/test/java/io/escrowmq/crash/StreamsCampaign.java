@@ -192,7 +192,8 @@ final class StreamsCampaign {
     for (int i = 0; i < BURST; i++) {
       int queue = i;
       String event = "k" + ThreadLocalRandom.current().nextInt(KEYS) + " " + second;
-      events.add(Wire.withQueueSelector(Outgoing.to(StreamsMain.EVENTS, event), queues -> queue % queues));
+      events.add(
+          Wire.withQueueSelector(Outgoing.to(StreamsMain.EVENTS, event), queues -> queue % queues));
     }
     client.sendEach(events).forEach(CompletableFuture::join);
     sent.addAndGet(BURST);

@@ -13,7 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
-/** Completes the futures returned to the application, whose callbacks may block. One task completes all futures of a response, because a task per future would cost more than sending the message. If that task is slow, the pool's other threads help to complete its futures, so that a blocked callback does not delay the others. If the task still makes no progress, temporary threads help too. Thread-safe. */
+/**
+ * Completes the futures returned to the application, whose callbacks may block. One task completes
+ * all futures of a response, because a task per future would cost more than sending the message. If
+ * that task is slow, the pool's other threads help to complete its futures, so that a blocked
+ * callback does not delay the others. If the task still makes no progress, temporary threads help
+ * too. Thread-safe.
+ */
 public final class CallbackPool {
 
   /** The interval between checks for slow tasks. */

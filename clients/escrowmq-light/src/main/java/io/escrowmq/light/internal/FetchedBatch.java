@@ -14,7 +14,10 @@ public final class FetchedBatch {
    */
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(30);
 
-  /** How often a lease is renewed within its duration. Two renewals in a row may fail before the lease expires. */
+  /**
+   * How often a lease is renewed within its duration. Two renewals in a row may fail before the
+   * lease expires.
+   */
   private static final int RENEWALS_PER_LEASE = 3;
 
   private final Consumer<Duration> renewal;

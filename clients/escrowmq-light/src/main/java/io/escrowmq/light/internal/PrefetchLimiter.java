@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Limits a subscription's prefetch to the number of messages that the listener processes in one
  * second. A larger prefetch would withhold messages from other clients; a smaller one would cost
- * the broker a write for every few messages. Thread-safe; the averages are updated without locks, and are therefore approximate.
+ * the broker a write for every few messages. Thread-safe; the averages are updated without locks,
+ * and are therefore approximate.
  */
 public final class PrefetchLimiter {
 
@@ -15,13 +16,19 @@ public final class PrefetchLimiter {
   /** The largest number of messages that a broker returns for one pop. */
   private static final int MAX_POP_MESSAGES = 256;
 
-  /** The prefetch limit for pops and small pulls: two full responses, so that one can be processed while the next is fetched. */
+  /**
+   * The prefetch limit for pops and small pulls: two full responses, so that one can be processed
+   * while the next is fetched.
+   */
   private static final int MAX_PREFETCH_MESSAGES = 2 * MAX_POP_MESSAGES;
 
   /** The largest pull. Pulled messages are not leased, so their prefetch may be larger. */
   private static final int MAX_PULL_MESSAGES = 4_096;
 
-  /** The prefetch limit of a listener that is fast enough for pulls above {@link #MAX_POP_MESSAGES}, as a number of pulls. */
+  /**
+   * The prefetch limit of a listener that is fast enough for pulls above {@link #MAX_POP_MESSAGES},
+   * as a number of pulls.
+   */
   private static final int MAX_PREFETCH_PULLS = 8;
 
   /** The target duration of a bulk job, which passes a range of messages to one listener thread. */
@@ -35,7 +42,10 @@ public final class PrefetchLimiter {
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
-  /** Each measured processing time enters the moving average with a weight of 1 divided by this number. */
+  /**
+   * Each measured processing time enters the moving average with a weight of 1 divided by this
+   * number.
+   */
   private static final int SMOOTHING_DIVISOR = 8;
 
   private final boolean pulls;
@@ -112,7 +122,10 @@ public final class PrefetchLimiter {
     jobs.decrementAndGet();
   }
 
-  /** Adds the messages of bulk jobs to the number of prefetched messages. A negative count removes them. */
+  /**
+   * Adds the messages of bulk jobs to the number of prefetched messages. A negative count removes
+   * them.
+   */
   public void onBulkChanged(int count) {
     messages.addAndGet(count);
   }

@@ -75,7 +75,10 @@ public final class PropertyCodec {
     return name.equals(TAG) || name.equals(KEYS) || name.equals(ORDERING_KEY) || !isReserved(name);
   }
 
-  /** Whether the official client rejects the name as a user property. These names are a subset of the {@linkplain #isReserved reserved} names. */
+  /**
+   * Whether the official client rejects the name as a user property. These names are a subset of
+   * the {@linkplain #isReserved reserved} names.
+   */
   public static boolean isProtocolName(String name) {
     return PROTOCOL_NAMES.contains(name);
   }

@@ -19,7 +19,10 @@ public record PulledMessages(List<MessageView> messages, long endOffset, int siz
    */
   private static final int MAX_DECOMPRESSED_BYTES = 8 << 20;
 
-  /** The limit on the decompressed size of the responses of all readers of a subscription together. Each reader gets an equal part, because all readers may pull at once. */
+  /**
+   * The limit on the decompressed size of the responses of all readers of a subscription together.
+   * Each reader gets an equal part, because all readers may pull at once.
+   */
   private static final int MAX_SUBSCRIPTION_DECOMPRESSED_BYTES = 32 << 20;
 
   /**

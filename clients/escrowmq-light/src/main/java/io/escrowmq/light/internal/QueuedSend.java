@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A message that the client has accepted for sending and whose outcome is not known yet. Holds the fields that {@link SendAccumulator} and {@link RecordBatchEncoder} need. Accessed by one thread at a time. */
+/**
+ * A message that the client has accepted for sending and whose outcome is not known yet. Holds the
+ * fields that {@link SendAccumulator} and {@link RecordBatchEncoder} need. Accessed by one thread
+ * at a time.
+ */
 public class QueuedSend {
 
   /**

@@ -38,7 +38,10 @@ public final class RecordBatchEncoder {
   private final MessageIdGenerator ids;
   private int at;
 
-  /** Adds up the encoded size of the messages for one request. If a list of messages fits, every subset of the list fits too, so the list can later be split by queue. */
+  /**
+   * Adds up the encoded size of the messages for one request. If a list of messages fits, every
+   * subset of the list fits too, so the list can later be split by queue.
+   */
   static final class RequestSize {
     private int payloads = 1;
     private int entries;

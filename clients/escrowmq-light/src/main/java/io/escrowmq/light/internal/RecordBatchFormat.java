@@ -16,9 +16,12 @@ final class RecordBatchFormat {
   static final int CODEC_ZLIB = 1;
 
   /** The bit in the header's attributes field that says that the message ids are consecutive. */
-static final int SEQUENTIAL_IDS = 0x8;
+  static final int SEQUENTIAL_IDS = 0x8;
 
-  /** The flag of an entry that has a timestamp delta. This flag and {@link #HAS_FLAG} are the two low bits of the varint that holds the entry's properties length. */
+  /**
+   * The flag of an entry that has a timestamp delta. This flag and {@link #HAS_FLAG} are the two
+   * low bits of the varint that holds the entry's properties length.
+   */
   static final int HAS_TIME_DELTA = 1;
 
   static final int HAS_FLAG = 2;

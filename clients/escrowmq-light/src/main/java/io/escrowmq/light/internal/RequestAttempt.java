@@ -20,7 +20,10 @@ public final class RequestAttempt {
     void onFailure(IOException cause, boolean written);
   }
 
-  /** The request's frame. Null once the writer has taken the frame, or the attempt has failed before the write. */
+  /**
+   * The request's frame. Null once the writer has taken the frame, or the attempt has failed before
+   * the write.
+   */
   private final AtomicReference<@Nullable EncodedFrame> unwritten;
 
   private final long sinceNanos;

@@ -163,7 +163,11 @@ public final class SendAccumulator<T extends QueuedSend> {
     return state.waiting.add(send);
   }
 
-  /** Whether the send may share a group with other sends. A send that has already waited for more than {@link #MAX_DELAY_NANOS} is sent alone. A group has the earliest deadline of its sends, so such a send would shorten the timeout of the others. */
+  /**
+   * Whether the send may share a group with other sends. A send that has already waited for more
+   * than {@link #MAX_DELAY_NANOS} is sent alone. A group has the earliest deadline of its sends, so
+   * such a send would shorten the timeout of the others.
+   */
   private boolean mayJoin(T send) {
     return batching
         && !send.single
@@ -270,7 +274,10 @@ public final class SendAccumulator<T extends QueuedSend> {
     return Objects.requireNonNull(keys.get(send.orderingKey));
   }
 
-  /** Moves the sends that wait for the ordering key of {@code last}, whose request has ended, into one group, as far as they fit. */
+  /**
+   * Moves the sends that wait for the ordering key of {@code last}, whose request has ended, into
+   * one group, as far as they fit.
+   */
   private void release(T last) {
     KeyState<T> state = stateOf(last);
     T first = state.waiting.poll();

@@ -127,7 +127,10 @@ public record StoredMessage(
         topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties, bytes);
   }
 
-  /** Whether this message is only a wrapper (an envelope) whose body is a record batch of other messages. */
+  /**
+   * Whether this message is only a wrapper (an envelope) whose body is a record batch of other
+   * messages.
+   */
   boolean isRecordBatch() {
     return bytes.getInt(MAGIC_AT) == MAGIC_OF_RECORD_BATCHES;
   }
@@ -137,7 +140,9 @@ public record StoredMessage(
     return bytes.getInt(CHECKSUM_AT);
   }
 
-  /** Returns one entry of the record batch in this message's body, encoded as a standalone message. */
+  /**
+   * Returns one entry of the record batch in this message's body, encoded as a standalone message.
+   */
   StoredMessage unpack(
       int index, int flag, long entryBornMs, ByteBuffer entryBody, String entryProperties) {
     byte[] name = topic.getBytes(UTF_8);

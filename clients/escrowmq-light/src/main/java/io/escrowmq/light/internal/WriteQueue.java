@@ -31,7 +31,10 @@ public final class WriteQueue {
   private final Queue<Supplier<RequestAttempt.@Nullable EncodedFrame>> waiting =
       new ConcurrentLinkedQueue<>();
 
-  /** True while a thread is writing. Only the thread that has set the flag may use the stream and the buffer. Initially true, so that nothing is written before {@link #open}. */
+  /**
+   * True while a thread is writing. Only the thread that has set the flag may use the stream and
+   * the buffer. Initially true, so that nothing is written before {@link #open}.
+   */
   private final AtomicBoolean writing = new AtomicBoolean(true);
 
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);

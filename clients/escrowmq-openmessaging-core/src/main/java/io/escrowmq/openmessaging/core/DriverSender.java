@@ -35,7 +35,10 @@ public final class DriverSender implements AutoCloseable {
   /** The system flag of a half message. */
   private static final int HALF_MESSAGE_FLAG = 4;
 
-  /** The limit on atomic batches in flight. It equals the light client's default limit on messages in flight. */
+  /**
+   * The limit on atomic batches in flight. It equals the light client's default limit on messages
+   * in flight.
+   */
   private static final int MAX_IN_FLIGHT_BATCHES = 8_192;
 
   private final DriverConnection connection;

@@ -9,7 +9,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls messages and dispatches them to a listener. One thread polls, and fetches only as many messages as the idle listener threads can process at once, so that no message waits in a buffer while its lease runs. Thread-safe. */
+/**
+ * Polls messages and dispatches them to a listener. One thread polls, and fetches only as many
+ * messages as the idle listener threads can process at once, so that no message waits in a buffer
+ * while its lease runs. Thread-safe.
+ */
 public final class ListenerDispatcher implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerDispatcher.class);

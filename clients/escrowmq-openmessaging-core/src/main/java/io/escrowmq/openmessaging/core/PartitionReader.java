@@ -50,7 +50,10 @@ public final class PartitionReader {
     /** The offset of the next message to return to the application. */
     private long next;
 
-    /** The offset to commit. It is the value that {@code next} had when the application last called poll, because a poll confirms the messages of all earlier polls. */
+    /**
+     * The offset to commit. It is the value that {@code next} had when the application last called
+     * poll, because a poll confirms the messages of all earlier polls.
+     */
     private long processed = ConsumerGroupSpec.NO_OFFSET;
 
     private boolean paused;

@@ -21,7 +21,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Receives messages of one topic (a queue, in OpenMessaging's terms) with POP. Each message is leased, and must be acknowledged before the lease expires. While no message is available, the receiver waits for a notification instead of a pop response, so a consumer that disconnects while waiting has no messages leased. Thread-safe. */
+/**
+ * Receives messages of one topic (a queue, in OpenMessaging's terms) with POP. Each message is
+ * leased, and must be acknowledged before the lease expires. While no message is available, the
+ * receiver waits for a notification instead of a pop response, so a consumer that disconnects while
+ * waiting has no messages leased. Thread-safe.
+ */
 public final class PopReceiver implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PopReceiver.class);

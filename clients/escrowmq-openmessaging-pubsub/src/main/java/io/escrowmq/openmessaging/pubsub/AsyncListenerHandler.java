@@ -1,12 +1,12 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.openmessaging.api.AsyncConsumeContext;
-import io.openmessaging.api.Action;
 import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
+import io.openmessaging.api.Action;
+import io.openmessaging.api.AsyncConsumeContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +52,25 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
       Thread.currentThread().interrupt();
       return;
     }
-    listener.accept(delivery.message(), contextOf(delivery)); }
+    listener.accept(delivery.message(), contextOf(delivery));
+  }
 
-/** Returns the context through which the listener reports its result. Only the first result counts. */
-private AsyncConsumeContext contextOf(LeasedDelivery delivery) { AtomicBoolean done = new AtomicBoolean(); return new AsyncConsumeContext() { @Override public void commit(Action action) { if (done.compareAndSet(false, true)) { uncommitted.release(delivery); PubSubExceptions.run(() -> ListenerConsumerBase.settle(List.of(delivery), action)); } } }; }
+  /**
+   * Returns the context through which the listener reports its result. Only the first result
+   * counts.
+   */
+  private AsyncConsumeContext contextOf(LeasedDelivery delivery) {
+    AtomicBoolean done = new AtomicBoolean();
+    return new AsyncConsumeContext() {
+      @Override
+      public void commit(Action action) {
+        if (done.compareAndSet(false, true)) {
+          uncommitted.release(delivery);
+          PubSubExceptions.run(() -> ListenerConsumerBase.settle(List.of(delivery), action));
+        }
+      }
+    };
+  }
 
   @Override
   public void awaitSettled() {

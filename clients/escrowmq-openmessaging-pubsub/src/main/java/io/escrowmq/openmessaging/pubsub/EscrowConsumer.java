@@ -1,9 +1,9 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.openmessaging.api.AsyncConsumeContext;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.openmessaging.api.Action;
+import io.openmessaging.api.AsyncConsumeContext;
 import io.openmessaging.api.AsyncGenericMessageListener;
 import io.openmessaging.api.AsyncMessageListener;
 import io.openmessaging.api.ConsumeContext;

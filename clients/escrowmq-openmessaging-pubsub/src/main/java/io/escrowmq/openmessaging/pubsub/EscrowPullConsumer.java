@@ -42,7 +42,10 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
   /** The interval between checks for new partitions. */
   private static final int PARTITION_POLL_MS = 2_000;
 
-  /** The filter of each subscribed topic. This map, {@code assigned} and {@code leave} are guarded by {@code this}. */
+  /**
+   * The filter of each subscribed topic. This map, {@code assigned} and {@code leave} are guarded
+   * by {@code this}.
+   */
   private final Map<String, SubscriptionFilter> subscribed = new LinkedHashMap<>();
 
   private List<QueueName> assigned = List.of();

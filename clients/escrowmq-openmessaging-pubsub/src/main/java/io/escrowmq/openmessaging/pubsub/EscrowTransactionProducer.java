@@ -80,7 +80,10 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
                 argument));
   }
 
-  /** Sends the half message, runs the local transaction, and sends its decision. If the local transaction throws, no decision is sent, and a check-back resolves the transaction. */
+  /**
+   * Sends the half message, runs the local transaction, and sends its decision. If the local
+   * transaction throws, no decision is sent, and a check-back resolves the transaction.
+   */
   private SendResult execute(Message message, Supplier<TransactionStatus> localTransaction) {
     TransactionalResult result = prepare(message);
     switch (localTransaction.get()) {

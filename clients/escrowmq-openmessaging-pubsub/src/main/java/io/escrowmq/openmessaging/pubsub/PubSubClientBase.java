@@ -89,7 +89,10 @@ abstract class PubSubClientBase<R> implements Admin {
     }
   }
 
-  /** Replaces the user and the secret. They apply from the next request on, also on open connections. */
+  /**
+   * Replaces the user and the secret. They apply from the next request on, also on open
+   * connections.
+   */
   @Override
   public final void updateCredential(Properties credentials) {
     String user = credentials.getProperty(OMSBuiltinKeys.ACCESS_KEY);

@@ -25,7 +25,10 @@ record PreparedMessageGroup(String messageId, String transactionId, List<HeldMes
     decide(HeldMessage::rollback);
   }
 
-  /** Sends the decision for every half message. Continues after a failure, so that as few messages as possible are left to check-backs. */
+  /**
+   * Sends the decision for every half message. Continues after a failure, so that as few messages
+   * as possible are left to check-backs.
+   */
   private void decide(Consumer<HeldMessage> decision) {
     StandardExceptions.run(() -> DriverException.forEach(held, decision));
   }

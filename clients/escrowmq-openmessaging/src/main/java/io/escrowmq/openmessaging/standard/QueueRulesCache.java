@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueRulesCache {
 
-  /** The key-value namespace in which the server stores each queue's filter. The next two constants name those of the routes and of the OpenMessaging namespaces. */
+  /**
+   * The key-value namespace in which the server stores each queue's filter. The next two constants
+   * name those of the routes and of the OpenMessaging namespaces.
+   */
   static final String FILTERS = "OPENMESSAGING_FILTERS";
 
   static final String ROUTES = "OPENMESSAGING_ROUTES";

@@ -30,7 +30,10 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
   /** The receive timeout for an expected message, in milliseconds. */
   static final long SOON = AWAIT_TIMEOUT.toMillis();
 
-  /** The receive timeout for each of several expected messages, in milliseconds. It is shorter than the default lease, so that no unacknowledged message is redelivered meanwhile. */
+  /**
+   * The receive timeout for each of several expected messages, in milliseconds. It is shorter than
+   * the default lease, so that no unacknowledged message is redelivered meanwhile.
+   */
   private static final long NEXT = 30_000;
 
   /** The receive timeout for checking that no message arrives, in milliseconds. */
@@ -147,12 +150,18 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
     return messages.stream().map(Kit::text).toList();
   }
 
-  /** Receives and acknowledges messages until none arrives for {@link #A_WHILE}, and returns their bodies. */
+  /**
+   * Receives and acknowledges messages until none arrives for {@link #A_WHILE}, and returns their
+   * bodies.
+   */
   static List<String> drain(Consumer consumer) {
     return drain(consumer, 0);
   }
 
-  /** Like {@link #drain(Consumer)}, but waits longer until the expected number of messages has arrived. */
+  /**
+   * Like {@link #drain(Consumer)}, but waits longer until the expected number of messages has
+   * arrived.
+   */
   static List<String> drain(Consumer consumer, int expected) {
     List<String> all = new ArrayList<>();
     while (true) {

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.boot3;
 
-import org.springframework.boot.actuate.health.Health;
-import io.escrowmq.spring.boot.ServerHealth;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
@@ -11,10 +9,12 @@ import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.boot.JsonPayloads;
+import io.escrowmq.spring.boot.ServerHealth;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -76,7 +76,15 @@ public class Boot3AutoConfiguration {
         ObjectProvider<EscrowListeners> listeners,
         ObjectProvider<SagaServices> sagas,
         ObjectProvider<EscrowStreams> streams) {
-      return () -> { ServerHealth found = ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable(), streams.getIfAvailable()); return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build(); };
+      return () -> {
+        ServerHealth found =
+            ServerHealth.of(
+                address,
+                listeners.getIfAvailable(),
+                sagas.getIfAvailable(),
+                streams.getIfAvailable());
+        return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build();
+      };
     }
   }
 }

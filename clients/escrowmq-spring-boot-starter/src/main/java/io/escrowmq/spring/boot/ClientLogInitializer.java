@@ -34,7 +34,10 @@ final class ClientLogInitializer
     }
   }
 
-  /** Parses a log level. The default is ERROR, because the official client logs warnings for normal events, such as its own shutdown or a topic without messages. */
+  /**
+   * Parses a log level. The default is ERROR, because the official client logs warnings for normal
+   * events, such as its own shutdown or a topic without messages.
+   */
   private static LogLevel level(String name) {
     return Arrays.stream(LogLevel.values())
         .filter(level -> level.name().equalsIgnoreCase(name))

@@ -179,7 +179,11 @@ public class EscrowAutoConfiguration {
         template::getObject);
   }
 
-  /** Applies the listener defaults once all singletons exist. {@link EscrowListeners} cannot get them in its constructor, because it is a bean post-processor, which is created before settings are bound. */
+  /**
+   * Applies the listener defaults once all singletons exist. {@link EscrowListeners} cannot get
+   * them in its constructor, because it is a bean post-processor, which is created before settings
+   * are bound.
+   */
   @Bean
   SmartInitializingSingleton escrowListenerDefaults(
       ObjectProvider<EscrowListeners> listeners, EscrowListenerProperties properties) {
@@ -219,7 +223,10 @@ public class EscrowAutoConfiguration {
     return new WatchedTransactions();
   }
 
-  /** Converts payloads with Jackson 3. Not used with Spring Boot 3.5, whose starter configures Jackson 2. */
+  /**
+   * Converts payloads with Jackson 3. Not used with Spring Boot 3.5, whose starter configures
+   * Jackson 2.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class})
   static class WithJackson3 {
@@ -371,7 +378,11 @@ public class EscrowAutoConfiguration {
   @ConditionalOnBean(DataSource.class)
   static class WithDatabase {
 
-    /** Creates the database bean and, if configured, EscrowMQ's tables. Runs after Flyway and Liquibase, because Flyway refuses to start on a schema that has tables but no migration history. */
+    /**
+     * Creates the database bean and, if configured, EscrowMQ's tables. Runs after Flyway and
+     * Liquibase, because Flyway refuses to start on a schema that has tables but no migration
+     * history.
+     */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(DataSource.class)
@@ -382,7 +393,10 @@ public class EscrowAutoConfiguration {
       return database;
     }
 
-    /** Creates the bean that commits a listener's effects with its inbox row. The bean is lazy, so that an application with several data sources and no listeners need not mark one as primary. */
+    /**
+     * Creates the bean that commits a listener's effects with its inbox row. The bean is lazy, so
+     * that an application with several data sources and no listeners need not mark one as primary.
+     */
     @Bean
     @Lazy
     @ConditionalOnMissingBean

@@ -35,7 +35,10 @@ public final class ResumedTransactions {
     this.outbox = outbox;
   }
 
-  /** Starts answering check-backs. Runs only when the application is ready, so that the database queries do not delay the startup. */
+  /**
+   * Starts answering check-backs. Runs only when the application is ready, so that the database
+   * queries do not delay the startup.
+   */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
     outbox.ifAvailable(Outbox::resume);

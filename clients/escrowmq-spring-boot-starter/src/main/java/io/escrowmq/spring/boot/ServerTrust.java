@@ -61,7 +61,10 @@ final class ServerTrust {
         });
   }
 
-  /** Makes the process trust only the certificates in the bundle's truststore. Call before the first connection. */
+  /**
+   * Makes the process trust only the certificates in the bundle's truststore. Call before the first
+   * connection.
+   */
   static void use(String name, SslBundle bundle) {
     SslStoreBundle stores = bundle.getStores();
     if (stores.getKeyStore() != null) {

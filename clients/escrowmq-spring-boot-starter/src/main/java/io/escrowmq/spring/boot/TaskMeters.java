@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers gauges for each stream task of this process, and removes them with the task. The event counts are gauges rather than counters, because a task keeps its totals when it moves to another instance, whose counter would report them as new events. */
+/**
+ * Registers gauges for each stream task of this process, and removes them with the task. The event
+ * counts are gauges rather than counters, because a task keeps its totals when it moves to another
+ * instance, whose counter would report them as new events.
+ */
 final class TaskMeters implements MeterBinder, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskMeters.class);
   private static final long REFRESH_INTERVAL_MS = 1_000;

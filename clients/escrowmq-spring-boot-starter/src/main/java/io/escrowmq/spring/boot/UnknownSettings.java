@@ -42,7 +42,10 @@ final class UnknownSettings {
 
   private UnknownSettings() {}
 
-  /** Returns the names of the settings {@code escrowmq.streams.*}, or none if the application excludes the streams library. */
+  /**
+   * Returns the names of the settings {@code escrowmq.streams.*}, or none if the application
+   * excludes the streams library.
+   */
   private static Stream<String> ofStreams() {
     return ClassUtils.isPresent(
             "io.escrowmq.streams.Topology", UnknownSettings.class.getClassLoader())
@@ -55,7 +58,10 @@ final class UnknownSettings {
         .forEach(name -> log.warn("{} is not a setting of EscrowMQ, and has no effect", name));
   }
 
-  /** Returns the names of the unknown settings in the environment. Their values are not read, because a value may contain an unresolvable placeholder. */
+  /**
+   * Returns the names of the unknown settings in the environment. Their values are not read,
+   * because a value may contain an unresolvable placeholder.
+   */
   static List<String> in(Environment environment) {
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
         .filter(IterableConfigurationPropertySource.class::isInstance)
@@ -67,7 +73,10 @@ final class UnknownSettings {
         .toList();
   }
 
-  /** Removes dots, dashes and list indexes from a setting's name, so that all spellings compare equal. An environment variable, for example, replaces dashes with dots or drops them. */
+  /**
+   * Removes dots, dashes and list indexes from a setting's name, so that all spellings compare
+   * equal. An environment variable, for example, replaces dashes with dots or drops them.
+   */
   private static String normalize(String name) {
     return name.replaceAll("\\[.*|[.-]", "").toLowerCase(Locale.ROOT);
   }

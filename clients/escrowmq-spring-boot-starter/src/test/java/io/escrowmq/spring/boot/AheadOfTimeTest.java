@@ -25,7 +25,10 @@ final class AheadOfTimeTest {
 
   record Invoice(String number) {}
 
-  /** A listener whose method needs a reflection hint, because only its annotation shows that the method is called. */
+  /**
+   * A listener whose method needs a reflection hint, because only its annotation shows that the
+   * method is called.
+   */
   static class Billing {
     @EscrowListener(topic = "orders", group = "billing", once = false)
     Invoice bill(Order order, @Header("KEYS") String key) {

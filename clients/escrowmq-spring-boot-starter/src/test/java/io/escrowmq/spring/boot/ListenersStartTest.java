@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Tests which database configurations let an application with listeners start. The application has no server. */
+/**
+ * Tests which database configurations let an application with listeners start. The application has
+ * no server.
+ */
 class ListenersStartTest {
 
   private final ApplicationContextRunner application =

@@ -10,7 +10,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** Tests that the starter does not change the order of other auto-configurations, some of which depend on an order that they do not declare. */
+/**
+ * Tests that the starter does not change the order of other auto-configurations, some of which
+ * depend on an order that they do not declare.
+ */
 class OrderOfConfigurationsTest {
 
   /** Stands for R2DBC's connection factory. */
@@ -28,7 +31,10 @@ class OrderOfConfigurationsTest {
     }
   }
 
-  /** Needs the bean of {@link DatabaseConfiguration}, but does not declare that it runs after that class. */
+  /**
+   * Needs the bean of {@link DatabaseConfiguration}, but does not declare that it runs after that
+   * class.
+   */
   @AutoConfiguration(before = TransactionAutoConfiguration.class)
   static class TransactionsConfiguration {
     @Bean

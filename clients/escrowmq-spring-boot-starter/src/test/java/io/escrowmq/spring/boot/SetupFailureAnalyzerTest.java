@@ -9,7 +9,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Tests the report that a developer sees when an application fails to start. No test connects to a server. */
+/**
+ * Tests the report that a developer sees when an application fails to start. No test connects to a
+ * server.
+ */
 final class SetupFailureAnalyzerTest {
 
   private final ApplicationContextRunner application =

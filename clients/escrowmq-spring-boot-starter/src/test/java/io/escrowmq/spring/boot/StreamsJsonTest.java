@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that keys are encoded to the same bytes with Spring Boot 3 and 4. The tests of the other starter expect the same texts. */
+/**
+ * Tests that keys are encoded to the same bytes with Spring Boot 3 and 4. The tests of the other
+ * starter expect the same texts.
+ */
 final class StreamsJsonTest {
   record Sale(
       String shop,

@@ -6,7 +6,11 @@ import java.util.function.BooleanSupplier;
 /** Polls a condition until it holds or a timeout expires. */
 public final class ConditionPoller {
 
-  /** The default timeout. It is shorter than the grace period of the streams demo's window, so that a stalled demo reports the stall, and not missing alerts for payments that were dropped as late. */
+  /**
+   * The default timeout. It is shorter than the grace period of the streams demo's window, so that
+   * a stalled demo reports the stall, and not missing alerts for payments that were dropped as
+   * late.
+   */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
   private static final long POLL_INTERVAL_MS = 100;

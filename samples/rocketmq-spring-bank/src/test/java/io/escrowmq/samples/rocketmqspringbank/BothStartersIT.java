@@ -24,7 +24,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Tests a migration from rocketmq-spring, during which one application has both starters and the other may have either. */
+/**
+ * Tests a migration from rocketmq-spring, during which one application has both starters and the
+ * other may have either.
+ */
 class BothStartersIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -113,7 +116,10 @@ class BothStartersIT {
     awaitArrival("while nobody listened", "old to new", "new to new");
   }
 
-  /** The check-back arrives while the debit waits for a lock. The debit's row does not exist yet, so the checker wrongly answers with a rollback. */
+  /**
+   * The check-back arrives while the debit waits for a lock. The debit's row does not exist yet, so
+   * the checker wrongly answers with a rollback.
+   */
   @Test
   void aCheckerThatLooksForARowLosesMoney() throws Exception {
     CompletableFuture<Void> old;

@@ -12,7 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each snippet that the manual quotes from a sample is in that sample, word for word. */
+/**
+ * Tests that each snippet that the manual quotes from a sample is in that sample, word for word.
+ */
 class SnippetsTest {
 
   private static final Path ROOT = Path.of("..", "..");

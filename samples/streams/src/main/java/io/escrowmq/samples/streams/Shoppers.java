@@ -36,7 +36,10 @@ public final class Shoppers {
 
   private final EscrowClient client;
 
-  /** The time of the next payment. The first payment is a minute in the past, so that alerts appear immediately. */
+  /**
+   * The time of the next payment. The first payment is a minute in the past, so that alerts appear
+   * immediately.
+   */
   private Instant next = Instant.now().truncatedTo(ChronoUnit.MILLIS).minusSeconds(60);
 
   public Shoppers(EscrowClient client) {

@@ -15,7 +15,10 @@ import org.jdbi.v3.core.Jdbi;
 public final class CreditDatabase {
   private static final String GROUP = "credit-service";
 
-  /** The table of credited transfers. It has no primary key, so a duplicate that the inbox failed to filter would be visible to the audit. */
+  /**
+   * The table of credited transfers. It has no primary key, so a duplicate that the inbox failed to
+   * filter would be visible to the audit.
+   */
   private static final String RECEIPTS =
       """
       CREATE TABLE receipt (

@@ -18,7 +18,10 @@ record BankBalances(
   /** The value before the first read. */
   static final BankBalances EMPTY = new BankBalances(0, 0, 0, 0, 0, 0);
 
-  /** Reads a bank's balance and transfer totals in a single statement, so that both come from the same snapshot. */
+  /**
+   * Reads a bank's balance and transfer totals in a single statement, so that both come from the
+   * same snapshot.
+   */
   private static final String BALANCE_QUERY =
       "select (select sum(cents) from account) as balance, count(*) as transfers,"
           + " coalesce(sum(cents), 0) as moved from transfer";

@@ -60,7 +60,10 @@ final class SpringBankRun implements DemoCommand.Run {
     }
   }
 
-  /** Starts the server and the databases. Synchronized, so that a concurrent {@link #close} waits and then stops these processes too. */
+  /**
+   * Starts the server and the databases. Synchronized, so that a concurrent {@link #close} waits
+   * and then stops these processes too.
+   */
   private synchronized BankEnvironment start() throws SQLException {
     out.println("Starting a server and two banks.");
     BankEnvironment started = BankEnvironment.start(options, folder);

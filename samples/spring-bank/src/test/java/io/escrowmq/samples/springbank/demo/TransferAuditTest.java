@@ -10,7 +10,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
-/** Tests that the audit detects violations. Uses the banks' own tables, with two transfers of 10.00. */
+/**
+ * Tests that the audit detects violations. Uses the banks' own tables, with two transfers of 10.00.
+ */
 class TransferAuditTest {
 
   private static final long START_CENTS = 10_000_000_00L;

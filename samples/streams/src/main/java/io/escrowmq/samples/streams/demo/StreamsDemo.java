@@ -112,7 +112,10 @@ public final class StreamsDemo implements DemoCommand.Run {
     }
   }
 
-  /** Sends the customers, and then payments until the demo ends. The customers come first, so that the join finds a phone number for each alert. */
+  /**
+   * Sends the customers, and then payments until the demo ends. The customers come first, so that
+   * the join finds a phone number for each alert.
+   */
   private ExpectedAlerts shop(Shoppers shoppers) throws InterruptedException {
     Map<String, Customer> customers = shoppers.register();
     List<Payment> payments = new ArrayList<>();

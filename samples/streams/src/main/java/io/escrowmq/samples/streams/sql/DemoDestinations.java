@@ -68,7 +68,10 @@ final class DemoDestinations implements AutoCloseable {
     return "--escrowmq.jobs.destinations-file=" + file;
   }
 
-  /** Handles a call of the web hook. Deliveries may be repeated, so only one alert is kept for each {@code webhook-id}. */
+  /**
+   * Handles a call of the web hook. Deliveries may be repeated, so only one alert is kept for each
+   * {@code webhook-id}.
+   */
   private void receive(HttpExchange exchange) throws IOException {
     try (exchange) {
       String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);

@@ -25,15 +25,24 @@ final class ShopTraffic {
   private static final int CARDS = 10;
   private static final int ORDERS_PER_STEP = 5;
 
-  /** The maximum number of small payments in one alert. Each card pays once a minute, and the fraud job's pattern must match within less than ten minutes. */
+  /**
+   * The maximum number of small payments in one alert. Each card pays once a minute, and the fraud
+   * job's pattern must match within less than ten minutes.
+   */
   private static final int MAX_PROBES = 9;
 
-  /** The number of different keys among the final events. It is large enough to reach every queue, so that all watermarks advance. */
+  /**
+   * The number of different keys among the final events. It is large enough to reach every queue,
+   * so that all watermarks advance.
+   */
   private static final int CLOSING_KEYS = 100;
 
   private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
 
-  /** The time of the first event. Daylight saving time begins on the next day, so the daily totals include a day of 23 hours. */
+  /**
+   * The time of the first event. Daylight saving time begins on the next day, so the daily totals
+   * include a day of 23 hours.
+   */
   private static final Instant START = Instant.parse("2024-03-30T12:00:00Z");
 
   private final Random random;

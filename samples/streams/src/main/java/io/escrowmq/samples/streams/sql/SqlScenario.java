@@ -133,7 +133,10 @@ final class SqlScenario implements AutoCloseable {
         .contains(false);
   }
 
-  /** Whether a topic has exactly the expected number of messages. The topic is checked directly, because the destinations drop repeated ids and keys, and so would hide duplicates. */
+  /**
+   * Whether a topic has exactly the expected number of messages. The topic is checked directly,
+   * because the destinations drop repeated ids and keys, and so would hide duplicates.
+   */
   private boolean hasMessages(String topic, int expected) {
     List<String> queries =
         servers.size() == 1
@@ -184,7 +187,10 @@ final class SqlScenario implements AutoCloseable {
     return surplus.isEmpty();
   }
 
-  /** Creates or updates both jobs. Each update adds a different filter that lets every row pass, so the script changes and its results do not. */
+  /**
+   * Creates or updates both jobs. Each update adds a different filter that lets every row pass, so
+   * the script changes and its results do not.
+   */
   private void applyScripts() throws IOException, InterruptedException {
     revision++;
     for (String job : JOBS) {
