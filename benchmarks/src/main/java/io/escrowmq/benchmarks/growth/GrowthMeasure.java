@@ -13,7 +13,7 @@ enum GrowthMeasure {
   /** Seconds to look up a single entity. */
   LOOK_UP(0.001, 0.2),
   /** Seconds until group members that started together have completed the rebalance. */
-  SHARED_OUT(2, 0.5);
+  REBALANCE(2, 0.5);
 
   /**
    * The amount by which the exponent of a single step may exceed the limit. It corresponds to a

@@ -76,7 +76,7 @@ final class MemberGrowthScenario extends GrowthScenario {
       slowest = Math.max(slowest, rebalanceSeconds);
     }
     String name = "all queues have one owner, after the starts";
-    return List.of(new MeasuredValue(name, GrowthMeasure.SHARED_OUT, slowest));
+    return List.of(new MeasuredValue(name, GrowthMeasure.REBALANCE, slowest));
   }
 
   private DefaultMQPushConsumer member(int number) throws Exception {

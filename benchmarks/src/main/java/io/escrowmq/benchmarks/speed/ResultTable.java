@@ -31,7 +31,8 @@ final class ResultTable {
     rows.add(new Row(name, Arrays.stream(values).boxed().toList()));
   }
 
-  static ResultTable ofSending(Workload workload, List<Side> sides, List<TurnResult> results) {
+  static ResultTable ofSending(
+      Workload workload, List<ComparedServer> sides, List<ThroughputResult> results) {
     ResultTable table =
         new ResultTable(
             workload.title(),
@@ -68,7 +69,7 @@ final class ResultTable {
   }
 
   static ResultTable ofReading(
-      String title, int bodyBytes, List<Side> sides, List<Measurement> results) {
+      String title, int bodyBytes, List<ComparedServer> sides, List<Measurement> results) {
     ResultTable table =
         new ResultTable(
             title, "messages/s", "MB/s", "server ns", "of it JIT", "client ns", "device B/B");
@@ -86,7 +87,8 @@ final class ResultTable {
     return table;
   }
 
-  static ResultTable ofLatencies(String title, List<Side> sides, List<LatencyResult> results) {
+  static ResultTable ofLatencies(
+      String title, List<ComparedServer> sides, List<LatencyResult> results) {
     ResultTable table = latencies(title);
     for (int i = 0; i < sides.size(); i++) {
       table.add(sides.get(i).name(), results.get(i));

@@ -75,10 +75,10 @@ public final class SpeedBenchmark {
     KafkaModule.configureLogging(setup.directory());
     System.setProperty("java.awt.headless", "true");
     if (options.parts().contains("backlog")) {
-      BacklogPart.requireDiskSpace(setup.directory(), options);
+      BacklogBenchmark.requireDiskSpace(setup.directory(), options);
     }
-    try (SideRegistry sides = new SideRegistry(setup, options)) {
-      TurnRunner runner = new TurnRunner(options, setup.directory());
+    try (ServerRegistry sides = new ServerRegistry(setup, options)) {
+      MeasurementRunner runner = new MeasurementRunner(options, setup.directory());
       SpeedRun run = new SpeedRun(setup, options, sides, runner);
       List<String> failed = new ArrayList<>();
       for (String part : options.parts()) {
@@ -117,17 +117,17 @@ public final class SpeedBenchmark {
 
   private static void runPart(String part, SpeedRun run) throws Exception {
     switch (part) {
-      case "idle" -> new LightLoadPart(run).idleMemory();
-      case "light" -> new LightLoadPart(run).lightLoads();
-      case "send" -> new ThroughputPart(run).sendAndRead();
-      case "tail" -> new LatencyPart(run).tail();
-      case "curve" -> new LatencyPart(run).curve();
-      case "single" -> new ThroughputPart(run).singleSends();
-      case "batches" -> new ThroughputPart(run).officialBatches();
-      case "cluster" -> new ThroughputPart(run).cluster();
-      case "topics" -> new BacklogPart(run).manyTopics();
-      case "flood" -> new FloodPart(run).compare();
-      case "backlog" -> new BacklogPart(run).backlog();
+      case "idle" -> new LightLoadBenchmark(run).idleMemory();
+      case "light" -> new LightLoadBenchmark(run).lightLoads();
+      case "send" -> new ThroughputBenchmark(run).sendAndRead();
+      case "tail" -> new LatencyBenchmark(run).tail();
+      case "curve" -> new LatencyBenchmark(run).curve();
+      case "single" -> new ThroughputBenchmark(run).singleSends();
+      case "batches" -> new ThroughputBenchmark(run).officialBatches();
+      case "cluster" -> new ThroughputBenchmark(run).cluster();
+      case "topics" -> new BacklogBenchmark(run).manyTopics();
+      case "flood" -> new FloodBenchmark(run).compare();
+      case "backlog" -> new BacklogBenchmark(run).backlog();
       default -> throw new IllegalStateException("unknown part " + part);
     }
   }

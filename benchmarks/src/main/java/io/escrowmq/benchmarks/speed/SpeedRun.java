@@ -8,7 +8,8 @@ import java.util.List;
  * The options, servers and helper methods that all measurements of one {@code ./mq bench speed} run
  * share.
  */
-record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, TurnRunner runner) {
+record SpeedRun(
+    BenchmarkSetup setup, SpeedOptions options, ServerRegistry sides, MeasurementRunner runner) {
 
   /**
    * Returns EscrowMQ's maximum send rate in messages per second: the value of {@code --top-rate},
@@ -25,9 +26,10 @@ record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, 
    * Warms the servers up, measures their maximum send rates in alternating rounds, and prints the
    * results.
    */
-  List<TurnResult> compareRates(List<Side> compared, Workload workload) throws Exception {
+  List<ThroughputResult> compareRates(List<ComparedServer> compared, Workload workload)
+      throws Exception {
     runner.warmUp(compared, List.of(workload));
-    List<TurnResult> results = runner.alternate(compared, workload);
+    List<ThroughputResult> results = runner.alternate(compared, workload);
     print(ResultTable.ofSending(workload, compared, results));
     return results;
   }
@@ -38,8 +40,8 @@ record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, 
    *
    * @param rate messages per second
    */
-  List<LatencyResult> compareLatencies(List<Side> compared, int bodyBytes, double rate, int turns)
-      throws Exception {
+  List<LatencyResult> compareLatencies(
+      List<ComparedServer> compared, int bodyBytes, double rate, int turns) throws Exception {
     runner.warmUpPaced(compared, bodyBytes, rate);
     List<LatencyResult> results = runner.alternatePaced(compared, bodyBytes, rate, turns);
     String title = BenchmarkSetup.format("latency in ms at %,.0f/s, %d B", rate, bodyBytes);

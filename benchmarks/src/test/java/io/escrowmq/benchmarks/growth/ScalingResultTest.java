@@ -54,8 +54,8 @@ class ScalingResultTest {
 
   @Test
   void aGroupThatStandsStillIsFoundAtAnySize() {
-    assertThat(row(GrowthMeasure.SHARED_OUT, 0.9, 0.8, 1.9).isTooSteep()).isFalse();
-    assertThat(row(GrowthMeasure.SHARED_OUT, 0.9, 30.0, 1.9).isTooSteep()).isTrue();
+    assertThat(row(GrowthMeasure.REBALANCE, 0.9, 0.8, 1.9).isTooSteep()).isFalse();
+    assertThat(row(GrowthMeasure.REBALANCE, 0.9, 30.0, 1.9).isTooSteep()).isTrue();
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class SqlTrial {
    * The time by which {@link #finish} advances the clock to close all windows. It exceeds the sum
    * of the longest possible window, grace period and idle timeout.
    */
-  private static final Duration UNTIL_ALL_CLOSED = ScriptSettings.NEVER.multipliedBy(10);
+  private static final Duration TIME_TO_CLOSE_ALL_WINDOWS = ScriptSettings.NEVER.multipliedBy(10);
 
   private final CompiledScript script;
   private final TestStreams streams;
@@ -243,7 +243,7 @@ public final class SqlTrial {
   public void finish(Instant now) {
     feed(List.of(), now);
     firstIncomplete = results().size();
-    run(() -> streams.advance(UNTIL_ALL_CLOSED));
+    run(() -> streams.advance(TIME_TO_CLOSE_ALL_WINDOWS));
   }
 
   /**

@@ -22,8 +22,8 @@ public final class ScriptRun {
   }
 
   /**
-   * Starts the job {@code job}. The clock stands at the beginning of 2027, so no event is late
-   * until it moves.
+   * Starts the job {@code job}. The clock is fixed at the beginning of 2027, and no event is late
+   * until the test advances it.
    */
   public static ScriptRun of(String script, SqlFunction... functions) {
     return new ScriptRun(Sql.compile("job", script, List.of(functions)));

@@ -29,7 +29,10 @@ record TimedQueryRun(TestStreams streams) {
     return of("", query);
   }
 
-  /** The clock stands at second 100, and no watermark moves until the clock does. */
+  /**
+   * Starts the query with the clock fixed at second 100. No watermark advances until the test
+   * advances the clock.
+   */
   static TimedQueryRun of(String statements, String query) {
     CompiledScript script = compile(statements, query);
     return new TimedQueryRun(

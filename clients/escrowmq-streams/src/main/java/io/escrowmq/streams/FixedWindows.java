@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  * window's accumulator is stored in a {@link StateSlot} whose numbers are the window's end and
  * start.
  */
-record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
+record FixedWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {
 
   @Override
   public boolean add(KeySlots key, V value, @Nullable Results changes) {
     boolean accepted = false;
-    long timeMs = key.processingContext().timeMs();
-    for (StateSlot window : rules.windowsContaining(timeMs)) {
-      if (window.first() + rules.graceMs() > key.watermark()) {
+    long timeMs = key.context().timeMs();
+    for (StateSlot window : definition.windowsContaining(timeMs)) {
+      if (window.first() + definition.graceMs() > key.watermark()) {
         byte[] accumulator = aggregator.adder().add(key.state().get(window), value, timeMs);
         key.put(window, accumulator);
         accepted = true;
         if (changes != null) {
-          changes.of(TableNode.Span.of(window), accumulator, key.processingContext());
+          changes.of(TableNode.Span.of(window), accumulator, key.context());
         }
       }
     }
@@ -34,7 +34,7 @@ record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
 
   @Override
   public long dueMs(KeyState state) {
-    return KeySlots.due(state, 0, rules.graceMs());
+    return KeySlots.due(state, 0, definition.graceMs());
   }
 
   @Override
@@ -42,12 +42,12 @@ record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     StateSlot window = requireNonNull(key.state().first(0));
     byte[] result = key.remove(window);
     if (closed != null) {
-      closed.at(window.first() - 1, TableNode.Span.of(window), result, key.processingContext());
+      closed.at(window.first() - 1, TableNode.Span.of(window), result, key.context());
     }
   }
 
   @Override
   public long delayMs() {
-    return rules.graceMs();
+    return definition.graceMs();
   }
 }

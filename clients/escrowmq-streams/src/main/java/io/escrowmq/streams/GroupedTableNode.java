@@ -66,7 +66,7 @@ record GroupedTableNode<K, G, V>(
     String kind = functions.kind() + " of groups";
     RepartitionStep<byte[]> step =
         graph.internalStep(name, kind + " of " + table.name(), table.eventTimeSource());
-    graph.rules().derivesFrom(name, List.of(table.name()));
+    graph.compatibility().derivesFrom(name, List.of(table.name()));
     TableRows<G, A> rows =
         new TableRows<>(
             step,
@@ -87,7 +87,7 @@ record GroupedTableNode<K, G, V>(
               updated(stored == null ? empty : stored, RowPair.of(change), functions), context);
         });
     StateStore added = StateStore.ofValues(TopologyGraph.nameOf("rows", name));
-    graph.name(added.name(), "rows in the groups of " + name, false);
+    graph.registerName(added.name(), "rows in the groups of " + name, false);
     table.listen(
         added, (window, value, context) -> regroup(new KeySlots(added, context), name, value));
     return TableNode.of(
@@ -95,7 +95,7 @@ record GroupedTableNode<K, G, V>(
   }
 
   private void regroup(KeySlots row, String step, @Nullable V value) {
-    ProcessingContext context = row.processingContext();
+    ProcessingContext context = row.context();
     byte[] stored = row.state().get(StateSlot.ONLY);
     // Each pair is a group's key and the row's value.
     RowPair before = stored == null ? RowPair.EMPTY : RowPair.of(stored);

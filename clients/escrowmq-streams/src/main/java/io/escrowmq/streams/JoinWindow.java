@@ -12,8 +12,8 @@ import java.time.Duration;
  */
 public record JoinWindow(Duration from, Duration to) {
   public JoinWindow {
-    WindowRules.millis("the time between joined events", from.abs(), 0);
-    WindowRules.millis("the time between joined events", to.abs(), 0);
+    WindowDefinition.millis("the time between joined events", from.abs(), 0);
+    WindowDefinition.millis("the time between joined events", to.abs(), 0);
     if (from.compareTo(to) > 0) {
       throw new IllegalArgumentException(
           "a join window cannot begin at %s and end at %s".formatted(from, to));
@@ -22,7 +22,7 @@ public record JoinWindow(Duration from, Duration to) {
 
   /** Matches events that are at most the given time apart, in either order. */
   public static JoinWindow within(Duration time) {
-    WindowRules.millis("the time between joined events", time, 0);
+    WindowDefinition.millis("the time between joined events", time, 0);
     return new JoinWindow(time.negated(), time);
   }
 

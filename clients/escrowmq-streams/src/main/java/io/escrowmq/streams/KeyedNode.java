@@ -34,7 +34,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   record Lateness<V>(
       long graceMs, @Nullable LateTopic<V> topic, boolean inOrder, @Nullable Comparator<V> ties) {
     static <V> Lateness<V> defaults() {
-      return new Lateness<>(WindowRules.DEFAULT_GRACE_MS, null, false, null);
+      return new Lateness<>(WindowDefinition.DEFAULT_GRACE_MS, null, false, null);
     }
   }
 
@@ -72,10 +72,10 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     if (topic != null) {
       graph.node("late to " + graph.output(topic.name()), parent);
     }
-    return (value, processingContext) -> {
-      processingContext.late(topic == null);
+    return (value, context) -> {
+      context.late(topic == null);
       if (topic != null) {
-        StandardFormats.send(topic.name(), topic.format(), value, processingContext);
+        StandardFormats.send(topic.name(), topic.format(), value, context);
       }
     };
   }
@@ -103,7 +103,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   @Override
   <R> Table<K, R> fold(String name, Aggregator<V, R> aggregator) {
     requireDefaultLateness("without a window no event is late");
-    graph.name(name, aggregator.kind() + " by " + step.name(), false);
+    graph.registerName(name, aggregator.kind() + " by " + step.name(), false);
     TableRows<K, R> rows =
         new TableRows<>(step, StateStore.ofValues(name), keys, aggregator.result());
     rows.ownsRows = true;
@@ -149,7 +149,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   public Windowed<K, V> window(Windows windows) {
     requireDefaultLateness("for windows, use Windows.grace() and Windowed.late()");
     requireNoDeletions();
-    return new WindowedNode<>(this, (WindowRules) windows, false, null, 0);
+    return new WindowedNode<>(this, (WindowDefinition) windows, false, null, 0);
   }
 
   @Override
@@ -182,7 +182,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   }
 
   private static long graceMs(Duration grace) {
-    return WindowRules.millis("the grace period", grace, 0);
+    return WindowDefinition.millis("the grace period", grace, 0);
   }
 
   private Keyed<K, V> with(Lateness<V> changed) {
@@ -220,10 +220,10 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
             EventTimeSource.behind(step.name(), 0));
     step.followWithJoin(
         rows.store,
-        (value, processingContext) -> {
-          T row = rows.find(processingContext);
+        (value, context) -> {
+          T row = rows.find(context);
           if (row != null || left) {
-            joined.accept(joiner.apply(value, row), processingContext);
+            joined.accept(joiner.apply(value, row), context);
           }
         });
     return joined;

@@ -52,7 +52,7 @@ final class ProcessorStep<K, V, S, R> {
     boolean inOrder = keyed.lateness.inOrder();
     long graceMs = inOrder ? keyed.lateness.graceMs() : 0;
     String order = inOrder ? " in event-time order, grace " + Duration.ofMillis(graceMs) : "";
-    keyed.graph.name(name, "processor by " + keyed.step.name() + order, false);
+    keyed.graph.registerName(name, "processor by " + keyed.step.name() + order, false);
     TopologyNode node = keyed.graph.node("process " + name + order, keyed.node);
     this.results =
         new StreamNode<>(keyed.graph, node, values, EventTimeSource.behind(name, graceMs));
@@ -140,16 +140,15 @@ final class ProcessorStep<K, V, S, R> {
    * Calls the processor. Results are forwarded only after it returns, so that it cannot catch the
    * exceptions of later steps.
    */
-  private void call(
-      ProcessingContext processingContext, boolean isTimer, Consumer<Context<S, R>> method) {
-    Call call = new Call(new KeySlots(store, processingContext), isTimer);
+  private void call(ProcessingContext context, boolean isTimer, Consumer<Context<S, R>> method) {
+    Call call = new Call(new KeySlots(store, context), isTimer);
     try {
       method.accept(call);
     } finally {
       call.finished = true;
     }
     call.changes.forEach((slot, value) -> call.key.put(slot, value.orElse(null)));
-    call.emitted.forEach(result -> results.accept(result, processingContext));
+    call.emitted.forEach(result -> results.accept(result, context));
   }
 
   private final class Call implements Context<S, R> {
@@ -189,7 +188,7 @@ final class ProcessorStep<K, V, S, R> {
     @Override
     public Instant time() {
       requireRunning();
-      return Instant.ofEpochMilli(key.processingContext().timeMs());
+      return Instant.ofEpochMilli(key.context().timeMs());
     }
 
     @Override

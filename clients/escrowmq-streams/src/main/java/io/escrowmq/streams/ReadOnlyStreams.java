@@ -49,7 +49,7 @@ final class ReadOnlyStreams implements Streams {
               StateQueries.discover(
                   graph.application(),
                   brokers.get(),
-                  stored -> graph.rules().requireReadable(store, stored)),
+                  stored -> graph.compatibility().requireReadable(store, stored)),
               nowMs);
       byStore.put(store, last);
     }

@@ -176,10 +176,10 @@ final class RepartitionStep<V> {
           }
         };
     CompiledTopology.Sink<Object> sink =
-        (value, processingContext) -> {
+        (value, context) -> {
           V event = received(value);
           for (int i = 0; i < next.size(); i++) {
-            next.get(i).accept(event, processingContext);
+            next.get(i).accept(event, context);
           }
         };
     return new CompiledTopology.Repartition(

@@ -41,7 +41,7 @@ final class RunningStreams implements Streams {
   private final StreamsInstance instance;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
-  private volatile String trouble = "";
+  private volatile String instanceError = "";
 
   RunningStreams(
       TopologyGraph graph,
@@ -104,7 +104,7 @@ final class RunningStreams implements Streams {
               } catch (RuntimeException | Error e) {
                 // An instance that has lost a thread must not keep its tasks. Other instances take
                 // them over.
-                trouble = "this instance has stopped: " + e;
+                instanceError = "this instance has stopped: " + e;
                 log.error(
                     "{} is stopping on this instance after an unexpected failure",
                     graph.application(),
@@ -124,22 +124,23 @@ final class RunningStreams implements Streams {
 
   private void connectNewBrokers() {
     instance.connectNewBrokers().forEach(worker -> run(worker.broker(), () -> work(worker)));
-    trouble = "";
+    instanceError = "";
   }
 
   private void reportFailure(RuntimeException failure) {
-    if (trouble.isEmpty() && isOpen()) {
+    if (instanceError.isEmpty() && isOpen()) {
       log.warn(
           "{} has not reached all brokers and will retry: {}",
           graph.application(),
           ResponseFutures.describe(failure));
     }
-    trouble = ResponseFutures.describe(failure);
+    instanceError = ResponseFutures.describe(failure);
   }
 
   private void discoveryLoop(MissingTopicDetector inputs) throws InterruptedException {
     while (!closing.await(
-        trouble.isEmpty() ? DISCOVERY_INTERVAL_MS : DISCOVERY_RETRY_MS, TimeUnit.MILLISECONDS)) {
+        instanceError.isEmpty() ? DISCOVERY_INTERVAL_MS : DISCOVERY_RETRY_MS,
+        TimeUnit.MILLISECONDS)) {
       try {
         connectNewBrokers();
       } catch (RuntimeException e) {
@@ -208,7 +209,7 @@ final class RunningStreams implements Streams {
     try {
       return instance.queries();
     } catch (IllegalStateException e) {
-      String why = trouble;
+      String why = instanceError;
       throw why.isEmpty() ? e : new IllegalStateException(e.getMessage() + ": " + why, e);
     }
   }
@@ -225,7 +226,9 @@ final class RunningStreams implements Streams {
 
   @Override
   public Optional<String> lastError() {
-    return trouble.isEmpty() ? instance.trouble().or(instance::warning) : Optional.of(trouble);
+    return instanceError.isEmpty()
+        ? instance.lastError().or(instance::warning)
+        : Optional.of(instanceError);
   }
 
   @Deprecated

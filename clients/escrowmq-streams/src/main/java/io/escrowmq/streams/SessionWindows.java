@@ -13,26 +13,27 @@ import org.jspecify.annotations.Nullable;
  * Session windows. Each session's accumulator is stored in a {@link StateSlot} whose numbers are
  * the times of the session's last and first event.
  */
-record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
+record SessionWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {
 
   @Override
   public boolean add(KeySlots key, V value, @Nullable Results changes) {
-    long timeMs = key.processingContext().timeMs();
+    long timeMs = key.context().timeMs();
     // Sessions are more than one gap apart, so an event touches at most two.
     List<StateSlot> touched =
         key
             .state()
             .between(
-                StateSlot.before(0, timeMs - rules.sizeMs()), StateSlot.after(0, Long.MAX_VALUE))
+                StateSlot.before(0, timeMs - definition.sizeMs()),
+                StateSlot.after(0, Long.MAX_VALUE))
             .keySet()
             .stream()
             .limit(2)
-            .filter(it -> it.second() <= timeMs + rules.sizeMs())
+            .filter(it -> it.second() <= timeMs + definition.sizeMs())
             .toList();
     // An event past its grace period might belong to a closed session. It therefore counts as late
     // unless it extends or falls into an open session that starts no later than the event.
-    if (timeMs + rules.graceMs() < key.watermark()
+    if (timeMs + definition.graceMs() < key.watermark()
         && (touched.isEmpty() || touched.get(0).second() > timeMs)) {
       return false;
     }
@@ -49,8 +50,8 @@ record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     if (changes != null) {
       touched.stream()
           .filter(it -> !it.equals(session))
-          .forEach(it -> changes.of(TableNode.Span.of(it), null, key.processingContext()));
-      changes.of(TableNode.Span.of(session), accumulator, key.processingContext());
+          .forEach(it -> changes.of(TableNode.Span.of(it), null, key.context()));
+      changes.of(TableNode.Span.of(session), accumulator, key.context());
     }
     return true;
   }
@@ -65,12 +66,12 @@ record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     StateSlot session = requireNonNull(key.state().first(0));
     byte[] result = key.remove(session);
     if (closed != null) {
-      closed.at(session.first(), TableNode.Span.of(session), result, key.processingContext());
+      closed.at(session.first(), TableNode.Span.of(session), result, key.context());
     }
   }
 
   @Override
   public long delayMs() {
-    return rules.sizeMs() + rules.graceMs();
+    return definition.sizeMs() + definition.graceMs();
   }
 }

@@ -124,7 +124,7 @@ final class StreamJoin<V, T, R> {
                 definition.window(),
                 Duration.ofMillis(graceMs(LEFT)),
                 Duration.ofMillis(graceMs(RIGHT)));
-    graph.name(name, how + ", of " + left.step.name() + " and " + right.step.name(), false);
+    graph.registerName(name, how + ", of " + left.step.name() + " and " + right.step.name(), false);
     this.store =
         StateStore.ofSlots(name, state -> Math.min(dueMs(state, LEFT), dueMs(state, RIGHT)));
     TopologyNode node = graph.node(how, left.node, right.node);
@@ -135,11 +135,11 @@ final class StreamJoin<V, T, R> {
         new CompiledTopology.TimerStep(
             store,
             List.of(left.step.name(), right.step.name()),
-            (state, processingContext) -> expire(processingContext, true),
-            (state, processingContext) -> expire(processingContext, false),
+            (state, context) -> expire(context, true),
+            (state, context) -> expire(context, false),
             kind == Kind.INNER ? CompiledTopology.TimerStep.NO_RESULTS : delayMs() + 1));
     graph
-        .rules()
+        .compatibility()
         .allowOtherGrace(
             name,
             first -> {
@@ -166,7 +166,7 @@ final class StreamJoin<V, T, R> {
     String name =
         TopologyGraph.nameOf(
             kind.toString().replace(' ', '-'), left.step.name() + "--" + right.step.name());
-    left.graph.rules().unnamedJoin(name);
+    left.graph.compatibility().unnamedJoin(name);
     return name;
   }
 
@@ -221,7 +221,7 @@ final class StreamJoin<V, T, R> {
   }
 
   private void add(KeySlots key, int side, byte[] value) {
-    ProcessingContext context = key.processingContext();
+    ProcessingContext context = key.context();
     StateSlot own = key.append(side, value);
     Map<StateSlot, byte[]> partners = new TreeMap<>(partners(key, 1 - side));
     boolean matched = false;
@@ -251,7 +251,7 @@ final class StreamJoin<V, T, R> {
   }
 
   private NavigableMap<StateSlot, byte[]> partners(KeySlots key, int side) {
-    long timeMs = key.processingContext().timeMs();
+    long timeMs = key.context().timeMs();
     return key.state()
         .between(
             StateSlot.before(side, side == RIGHT ? timeMs + fromMs : timeMs - toMs),
@@ -271,13 +271,13 @@ final class StreamJoin<V, T, R> {
     return marked;
   }
 
-  private void expire(ProcessingContext processingContext, boolean emitUnmatched) {
-    KeySlots key = new KeySlots(store, processingContext);
+  private void expire(ProcessingContext context, boolean emitUnmatched) {
+    KeySlots key = new KeySlots(store, context);
     int side = dueMs(key.state(), LEFT) <= dueMs(key.state(), RIGHT) ? LEFT : RIGHT;
     StateSlot first = requireNonNull(key.state().first(side));
     byte[] value = key.remove(first);
     if (removeMarker(key, first) && emitUnmatched) {
-      processingContext.at(first.first(), unmatched(side, value), results);
+      context.at(first.first(), unmatched(side, value), results);
     }
   }
 }

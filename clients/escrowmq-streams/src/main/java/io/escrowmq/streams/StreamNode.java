@@ -29,7 +29,7 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
      * Receives an event. {@code input} is the bytes from which the event was decoded, or null if a
      * function produced the event.
      */
-    void accept(V value, byte @Nullable [] input, ProcessingContext processingContext);
+    void accept(V value, byte @Nullable [] input, ProcessingContext context);
   }
 
   StreamNode(
@@ -41,8 +41,8 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   }
 
   @Override
-  public void accept(V value, ProcessingContext processingContext) {
-    forward(value, null, processingContext);
+  public void accept(V value, ProcessingContext context) {
+    forward(value, null, context);
   }
 
   /**
@@ -51,10 +51,10 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
    * @param input the bytes from which this stream's format decoded the event; null if a function
    *     produced the event
    */
-  void forward(V value, byte @Nullable [] input, ProcessingContext processingContext) {
+  void forward(V value, byte @Nullable [] input, ProcessingContext context) {
     V present = StandardFormats.requirePresent(value, "the result of a function");
     for (int i = 0; i < next.size(); i++) {
-      next.get(i).accept(present, input, processingContext);
+      next.get(i).accept(present, input, context);
     }
   }
 
@@ -67,15 +67,15 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     TopologyNode step = graph.node("timestamps", node);
     graph.timestamped(eventTimeSource.setBy(step));
     StreamNode<V> timed = new StreamNode<>(graph, step, format, eventTimeSource.setBy(step));
-    next.add((value, input, processingContext) ->
-        processingContext.at(
+    next.add((value, input, context) ->
+        context.at(
             timeMs(time, value),
             value,
-            (event, context) -> {
-              if (graph.isTimestampStep(context.topic(), step)) {
-                context.recordSourceTime();
+            (event, retimed) -> {
+              if (graph.isTimestampStep(retimed.topic(), step)) {
+                retimed.recordSourceTime();
               }
-              timed.forward(event, input, context);
+              timed.forward(event, input, retimed);
             }));
     return timed;
   }
@@ -109,9 +109,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public Stream<V> filter(Predicate<V> test) {
     StreamNode<V> passed = then("filter", format);
-    next.add((value, input, processingContext) -> {
+    next.add((value, input, context) -> {
       if (test.test(value)) {
-        passed.forward(value, input, processingContext);
+        passed.forward(value, input, context);
       }
     });
     return passed;
@@ -120,9 +120,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public Stream<V> peek(Consumer<V> action) {
     StreamNode<V> seen = then("peek", format);
-    next.add((value, input, processingContext) -> {
+    next.add((value, input, context) -> {
       action.accept(value);
-      seen.forward(value, input, processingContext);
+      seen.forward(value, input, context);
     });
     return seen;
   }
@@ -130,8 +130,7 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public <R> Stream<R> map(Function<V, R> change, Format<R> values) {
     StreamNode<R> changed = then("map", values);
-    next.add((value, input, processingContext) ->
-        changed.accept(change.apply(value), processingContext));
+    next.add((value, input, context) -> changed.accept(change.apply(value), context));
     return changed;
   }
 
@@ -146,9 +145,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
-    next.add((value, input, processingContext) ->
+    next.add((value, input, context) ->
         StandardFormats.requirePresent(change.apply(value), "the result of flatMap")
-            .forEach(it -> changed.accept(it, processingContext)));
+            .forEach(it -> changed.accept(it, context)));
     return changed;
   }
 
@@ -159,12 +158,12 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     for (int i = 0; i <= all.size(); i++) {
       branches.add(then(i < all.size() ? "branch " + (i + 1) : "the rest", format));
     }
-    next.add((value, input, processingContext) -> {
+    next.add((value, input, context) -> {
       int first = 0;
       while (first < all.size() && !all.get(first).test(value)) {
         first++;
       }
-      branches.get(first).forward(value, input, processingContext);
+      branches.get(first).forward(value, input, context);
     });
     return List.copyOf(branches);
   }
@@ -200,9 +199,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
             keys,
             KeyedNode.Lateness.defaults(),
             null);
-    next.add((value, input, processingContext) -> {
+    next.add((value, input, context) -> {
       K found = key.apply(value);
-      step.send(found == null ? null : keys.encode(found), value, input, processingContext);
+      step.send(found == null ? null : keys.encode(found), value, input, context);
     });
     return keyed;
   }
@@ -210,7 +209,6 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public void to(String topic) {
     graph.node("to " + graph.output(topic), node);
-    next.add((value, input, processingContext) ->
-        StandardFormats.send(topic, format, value, processingContext));
+    next.add((value, input, context) -> StandardFormats.send(topic, format, value, context));
   }
 }

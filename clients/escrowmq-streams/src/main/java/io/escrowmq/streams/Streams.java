@@ -188,7 +188,7 @@ public interface Streams extends AutoCloseable {
      */
     public Builder idleAfter(Duration silence) {
       idleAfter =
-          Duration.ofMillis(WindowRules.millis("the time until a queue is idle", silence, 1));
+          Duration.ofMillis(WindowDefinition.millis("the time until a queue is idle", silence, 1));
       return this;
     }
 
@@ -290,7 +290,7 @@ public interface Streams extends AutoCloseable {
       InstanceSettings.PoisonPolicy handling =
           switch (poison) {
             case STOP -> InstanceSettings.PoisonPolicy.PARK;
-            case DEAD_LETTER -> InstanceSettings.PoisonPolicy.LETTER;
+            case DEAD_LETTER -> InstanceSettings.PoisonPolicy.DEAD_LETTER;
             case SKIP -> InstanceSettings.PoisonPolicy.SKIP;
           };
       return new InstanceSettings(

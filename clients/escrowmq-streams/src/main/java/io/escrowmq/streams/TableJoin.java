@@ -32,7 +32,7 @@ record TableJoin<K, V, T, R>(
 
   TableJoin {
     left.graph().requireOwn(right.graph());
-    left.graph().rules().derivesFrom(name, List.of(left.name(), right.name()));
+    left.graph().compatibility().derivesFrom(name, List.of(left.name(), right.name()));
   }
 
   /** Joins the rows that have equal keys. */
@@ -41,7 +41,7 @@ record TableJoin<K, V, T, R>(
     RepartitionStep<byte[]> step = resultStep(kind + " of tables", bothTimes());
     StateStore sides =
         StateStore.ofSlots(TopologyGraph.nameOf("sides", name), it -> StateStore.NEVER);
-    left.graph().name(sides.name(), "sides of " + name, false);
+    left.graph().registerName(sides.name(), "sides of " + name, false);
     TableRows<K, R> rows = resultRows(step);
     // A change is sent as a pair. The first element is a marker that is present only for the left
     // table, and the second element is the new row.
@@ -130,7 +130,7 @@ record TableJoin<K, V, T, R>(
     // Each left row's foreign key is stored, so that the row's index entry can be found even after
     // a new version has changed the foreign-key function.
     StateStore indexed = StateStore.ofValues(TopologyGraph.nameOf("keys", name));
-    left.graph().name(indexed.name(), "foreign keys of " + name, false);
+    left.graph().registerName(indexed.name(), "foreign keys of " + name, false);
     left.listen(
         indexed,
         (window, value, context) -> {
@@ -150,7 +150,7 @@ record TableJoin<K, V, T, R>(
 
   private static void sendChange(
       KeySlots row, Optional<StateKey> to, Optional<byte[]> value, Routes routes) {
-    ProcessingContext context = row.processingContext();
+    ProcessingContext context = row.context();
     byte[] stored = row.state().get(StateSlot.ONLY);
     if (stored == null) {
       value.ifPresent(it -> routes.send(to, ForeignKeyIndex.Kind.ADD, it, 0, context));

@@ -77,7 +77,7 @@ final class TableNode<K, V> implements Table<K, V> {
 
   /** Receives each new value and each deletion. */
   interface Listener<V> {
-    void changed(@Nullable Span window, @Nullable V value, ProcessingContext processingContext);
+    void changed(@Nullable Span window, @Nullable V value, ProcessingContext context);
   }
 
   TableNode(
@@ -176,9 +176,9 @@ final class TableNode<K, V> implements Table<K, V> {
   }
 
   /** Forwards a change of a window of the current key. A null value is a deletion. */
-  void changed(Span window, @Nullable V value, ProcessingContext processingContext) {
+  void changed(Span window, @Nullable V value, ProcessingContext context) {
     for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).changed(window, value, processingContext);
+      listeners.get(i).changed(window, value, context);
     }
   }
 
@@ -196,9 +196,9 @@ final class TableNode<K, V> implements Table<K, V> {
   @Override
   public Stream<V> changes() {
     StreamNode<V> changes = stream("changes", values);
-    listeners.add((window, value, processingContext) -> {
+    listeners.add((window, value, context) -> {
       if (value != null) {
-        changes.accept(value, processingContext);
+        changes.accept(value, context);
       }
     });
     return changes;
@@ -286,8 +286,8 @@ final class TableNode<K, V> implements Table<K, V> {
   private <R> Table<K, R> derived(
       String kind, String store, BiFunction<K, V, @Nullable R> change, Format<R> format) {
     TableRows<K, V> own = rows();
-    graph.name(store, kind + " of " + name(), false);
-    graph.rules().derivesFrom(store, List.of(name()));
+    graph.registerName(store, kind + " of " + name(), false);
+    graph.compatibility().derivesFrom(store, List.of(name()));
     TableRows<K, R> result =
         new TableRows<>(
             own.step,
@@ -393,11 +393,11 @@ final class TableNode<K, V> implements Table<K, V> {
 
   @Override
   public Table<K, V> expireAfter(Duration lifetime) {
-    long lifetimeMs = WindowRules.millis("the lifetime of a key", lifetime, 1);
+    long lifetimeMs = WindowDefinition.millis("the lifetime of a key", lifetime, 1);
     TableRows<K, V> own = deletable("expireAfter");
     KeyExpiry expiry = new KeyExpiry(TopologyGraph.nameOf("expiry", name()), lifetimeMs);
     graph.node("expire after " + lifetime, node);
-    graph.name(expiry.store().name(), "expiry of " + name(), false);
+    graph.registerName(expiry.store().name(), "expiry of " + name(), false);
     own.expiry = expiry;
     own.step.use(expiry.store());
     own.storesOfExpiry.add(own.store);

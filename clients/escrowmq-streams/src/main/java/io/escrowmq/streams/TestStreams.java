@@ -242,9 +242,9 @@ public final class TestStreams implements Streams {
     for (int idleSteps = 0; idleSteps < IDLE_STEPS + compiledTopology.steps().size(); idleSteps++) {
       idleSteps = worker.step() ? -1 : idleSteps;
     }
-    Optional<String> trouble =
+    Optional<String> error =
         instance
-            .trouble()
+            .lastError()
             .or(() ->
                 instance.tasks().stream()
                     .filter(it ->
@@ -256,8 +256,8 @@ public final class TestStreams implements Streams {
                             .map(why -> "task " + it.name() + " is parked: " + why)
                             .stream())
                     .findFirst());
-    if (trouble.isPresent()) {
-      throw new StreamsException(trouble.get(), null);
+    if (error.isPresent()) {
+      throw new StreamsException(error.get(), null);
     }
   }
 
@@ -335,7 +335,7 @@ public final class TestStreams implements Streams {
 
   @Override
   public Optional<String> lastError() {
-    return instance.trouble().or(instance::warning);
+    return instance.lastError().or(instance::warning);
   }
 
   /**

@@ -42,7 +42,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   private final List<TopologyNode> nodes = new ArrayList<>();
   private final Map<String, InputTopic> sources = new LinkedHashMap<>();
   private final Set<String> outputs = new LinkedHashSet<>();
-  private final StateCompatibilityChecker rules;
+  private final StateCompatibilityChecker compatibility;
 
   /** Each element is a {@link RepartitionStep} or a {@link CompiledTopology.TimerStep}. */
   private final List<Object> steps = new ArrayList<>();
@@ -70,7 +70,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   TopologyGraph(String application) {
     this.application = checkedName("an application", application);
-    this.rules = new StateCompatibilityChecker(application);
+    this.compatibility = new StateCompatibilityChecker(application);
   }
 
   private static String checkedName(String what, String name) {
@@ -189,7 +189,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   @Override
   public <K, S> Table<K, S> processorState(String store, Format<K> keys, Format<S> states) {
-    if (rules.steps().stream()
+    if (compatibility.steps().stream()
         .noneMatch(it -> it.name().equals(store) && it.meaning().startsWith("processor "))) {
       throw new IllegalArgumentException(
           "topology %s has no processor with the store %s".formatted(application, store));
@@ -215,8 +215,8 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   /**
    * Re-encodes the table's key, so that it equals an event's key however the producer formatted it.
    */
-  private static <K> StateKey keyOf(ProcessingContext processingContext, Format<K> keys) {
-    String key = TableMessages.keyOf(processingContext.message());
+  private static <K> StateKey keyOf(ProcessingContext context, Format<K> keys) {
+    String key = TableMessages.keyOf(context.message());
     if (key.isEmpty()) {
       throw new IllegalArgumentException(
           "a message of a table has no ordering key and no keys; the producer must set one of"
@@ -242,7 +242,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   @Override
   public void stateSignature(String store, String signature) {
     requireNotStarted();
-    rules.addSignature(store, signature);
+    compatibility.addSignature(store, signature);
   }
 
   @Override
@@ -263,7 +263,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   @Override
   public StoreHints storeHints() {
-    return rules.hints();
+    return compatibility.hints();
   }
 
   private void requireNotStarted() {
@@ -273,9 +273,9 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     }
   }
 
-  TopologyNode node(String label, TopologyNode... before) {
+  TopologyNode node(String label, TopologyNode... predecessors) {
     requireNotStarted();
-    nodes.add(new TopologyNode(nodes.size() + 1, label, List.of(before)));
+    nodes.add(new TopologyNode(nodes.size() + 1, label, List.of(predecessors)));
     return nodes.get(nodes.size() - 1);
   }
 
@@ -300,8 +300,9 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   /**
    * Registers a step or store name. {@code stateSignature} describes how the state is interpreted.
    */
-  void name(String name, String stateSignature, boolean repartitions) {
-    rules.add(new Plan.Step(checkedName("a step or a store", name), stateSignature, repartitions));
+  void registerName(String name, String stateSignature, boolean repartitions) {
+    compatibility.add(
+        new Plan.Step(checkedName("a step or a store", name), stateSignature, repartitions));
   }
 
   void addResendTarget(String name, CompiledTopology.Sink<byte[]> sink) {
@@ -313,8 +314,8 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     }
   }
 
-  StateCompatibilityChecker rules() {
-    return rules;
+  StateCompatibilityChecker compatibility() {
+    return compatibility;
   }
 
   /** Returns a table of this topology. */
@@ -359,12 +360,12 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   }
 
   private synchronized CompiledTopology adapt(Open.StoredSteps stored, OnPoison poison) {
-    rules.adopt(stored);
+    compatibility.adopt(stored);
     return compile(poison);
   }
 
   void add(RepartitionStep<?> step, String stateSignature) {
-    name(step.name(), stateSignature, true);
+    registerName(step.name(), stateSignature, true);
     steps.add(step);
   }
 
@@ -407,7 +408,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   @Override
   public String describe() {
-    return TopologyNode.text(application, nodes) + "\n" + TopologyNode.drawing(nodes);
+    return TopologyNode.text(application, nodes) + "\n" + TopologyNode.mermaidDiagram(nodes);
   }
 
   /** Compiles the topology into its executable form. */
@@ -415,7 +416,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     if (sources.isEmpty()) {
       throw new IllegalArgumentException("topology " + application + " reads no topic");
     }
-    rules.requireSignaturesHaveStores();
+    compatibility.requireSignaturesHaveStores();
     started = true;
     enableChangelogs();
     firstTimestampSteps.forEach(timestampSteps::putIfAbsent);
@@ -449,17 +450,17 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     List<String> watermarks = new ArrayList<>(List.of(TaskRow.SOURCE));
 
     watermarks.addAll(timed);
-    boolean commutative = OrderDependencyAnalyzer.isCommutative(rules, nodes, all);
+    boolean commutative = OrderDependencyAnalyzer.isCommutative(compatibility, nodes, all);
     boolean ordered = !commutative || !timed.isEmpty();
     Plan plan =
         new Plan(
             inputs,
             List.copyOf(outputs),
-            rules.steps(),
+            compatibility.steps(),
             TopologyNode.text(application, nodes)
                 + (ordered ? OrderDependencyAnalyzer.DESCRIPTION : "")
                 + versionLine,
-            TopologyNode.drawing(nodes));
+            TopologyNode.mermaidDiagram(nodes));
     return new CompiledTopology(
         application,
         plan,

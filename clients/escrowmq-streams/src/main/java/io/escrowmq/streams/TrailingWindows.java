@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * kept while any open window includes them. The other is a marker that the window ending at that
  * millisecond is still open.
  */
-record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
+record TrailingWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {
   private static final int EVENTS = 0;
   private static final int OPEN = 1;
@@ -23,8 +23,8 @@ record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
 
   @Override
   public boolean add(KeySlots key, V value, @Nullable Results changes) {
-    long timeMs = key.processingContext().timeMs();
-    if (timeMs + rules.graceMs() < key.watermark()) {
+    long timeMs = key.context().timeMs();
+    if (timeMs + definition.graceMs() < key.watermark()) {
       return false;
     }
     StateSlot own = new StateSlot(EVENTS, timeMs, 0);
@@ -32,34 +32,36 @@ record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     key.put(new StateSlot(OPEN, timeMs, 0), NOTHING);
     if (changes != null) {
       for (StateSlot later :
-          key.state().between(own, StateSlot.after(EVENTS, timeMs + rules.sizeMs() - 1)).keySet()) {
-        changes.at(
-            later.first(), span(later), windowOf(key.state(), later), key.processingContext());
+          key.state()
+              .between(own, StateSlot.after(EVENTS, timeMs + definition.sizeMs() - 1))
+              .keySet()) {
+        changes.at(later.first(), span(later), windowOf(key.state(), later), key.context());
       }
     }
     return true;
   }
 
   private TableNode.Span span(StateSlot last) {
-    return new TableNode.Span(last.first() - rules.sizeMs(), last.first());
+    return new TableNode.Span(last.first() - definition.sizeMs(), last.first());
   }
 
   private byte[] windowOf(KeyState state, StateSlot last) {
     return aggregator.merged(
         state
             .between(
-                StateSlot.before(EVENTS, last.first() - rules.sizeMs() + 1),
+                StateSlot.before(EVENTS, last.first() - definition.sizeMs() + 1),
                 StateSlot.after(EVENTS, last.first()))
             .values());
   }
 
   @Override
   public long dueMs(KeyState state) {
-    return Math.min(closesMs(state), KeySlots.due(state, EVENTS, rules.sizeMs() + rules.graceMs()));
+    return Math.min(
+        closesMs(state), KeySlots.due(state, EVENTS, definition.sizeMs() + definition.graceMs()));
   }
 
   private long closesMs(KeyState state) {
-    return KeySlots.due(state, OPEN, rules.graceMs() + 1);
+    return KeySlots.due(state, OPEN, definition.graceMs() + 1);
   }
 
   @Override
@@ -68,7 +70,7 @@ record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     StateSlot first = requireNonNull(key.state().first(closes ? OPEN : EVENTS));
     key.put(first, null);
     if (closes && closed != null) {
-      closed.at(first.first(), span(first), windowOf(key.state(), first), key.processingContext());
+      closed.at(first.first(), span(first), windowOf(key.state(), first), key.context());
     }
   }
 
@@ -81,6 +83,6 @@ record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
 
   @Override
   public long delayMs() {
-    return rules.graceMs();
+    return definition.graceMs();
   }
 }

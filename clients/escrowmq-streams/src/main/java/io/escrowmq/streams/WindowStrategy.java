@@ -14,16 +14,12 @@ import org.jspecify.annotations.Nullable;
 interface WindowStrategy<V> {
   /** Receives a window's accumulator, or null if the window was removed. */
   interface Results {
-    void of(
-        TableNode.Span window, byte @Nullable [] accumulator, ProcessingContext processingContext);
+    void of(TableNode.Span window, byte @Nullable [] accumulator, ProcessingContext context);
 
     /** Delivers a result with the given event time. */
     default void at(
-        long timeMs,
-        TableNode.Span window,
-        byte[] accumulator,
-        ProcessingContext processingContext) {
-      processingContext.at(timeMs, accumulator, (bytes, it) -> of(window, bytes, it));
+        long timeMs, TableNode.Span window, byte[] accumulator, ProcessingContext context) {
+      context.at(timeMs, accumulator, (bytes, it) -> of(window, bytes, it));
     }
   }
 

@@ -31,7 +31,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
   private static final int CLOSED = 3;
 
   private final KeyedNode<K, V> keyed;
-  private final WindowRules rules;
+  private final WindowDefinition rules;
   private final boolean onlyClosed;
   private final KeyedNode.@Nullable LateTopic<V> lateTopic;
 
@@ -40,7 +40,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
 
   WindowedNode(
       KeyedNode<K, V> keyed,
-      WindowRules rules,
+      WindowDefinition rules,
       boolean onlyClosed,
       KeyedNode.@Nullable LateTopic<V> lateTopic,
       long retentionMs) {
@@ -80,7 +80,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
         rules,
         onlyClosed,
         lateTopic,
-        WindowRules.millis("the retention of closed windows", retention, 1));
+        WindowDefinition.millis("the retention of closed windows", retention, 1));
   }
 
   @Override
@@ -92,9 +92,9 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
   <R> Table<Window<K>, R> fold(String name, Aggregator<V, R> requested) {
     TopologyGraph graph = keyed.graph;
     String how = rules + (onlyClosed ? ", when closed" : "");
-    graph.name(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
+    graph.registerName(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
     Aggregator<V, R> aggregator =
-        rules.kind() == WindowRules.Kind.HOPPING || rules.kind() == WindowRules.Kind.DAYS
+        rules.kind() == WindowDefinition.Kind.HOPPING || rules.kind() == WindowDefinition.Kind.DAYS
             ? requested
             : requested.mergeable(values());
     TopologyNode node = graph.node(aggregator.kind() + " " + name + " in " + how, keyed.node);
@@ -102,20 +102,20 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, node);
     keyed.step.follow(
         step.store,
-        (value, processingContext) -> {
-          if (!step.add(value, processingContext)) {
-            late.accept(value, processingContext);
+        (value, context) -> {
+          if (!step.add(value, context)) {
+            late.accept(value, context);
           }
         });
     graph.add(
         new CompiledTopology.TimerStep(
             step.store,
             List.of(keyed.step.name()),
-            (state, processingContext) -> step.fire(processingContext, onlyClosed),
-            (state, processingContext) -> step.fire(processingContext, false),
+            (state, context) -> step.fire(context, onlyClosed),
+            (state, context) -> step.fire(context, false),
             onlyClosed ? step.strategy.delayMs() + 1 : CompiledTopology.TimerStep.NO_RESULTS));
     graph
-        .rules()
+        .compatibility()
         .allowOtherGrace(
             name,
             first -> {
@@ -163,7 +163,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
 
     void useGrace(long graceMs) {
       firstGraceMs = graceMs;
-      strategy = strategyOf((WindowRules) rules.grace(Duration.ofMillis(graceMs)), aggregator);
+      strategy = strategyOf((WindowDefinition) rules.grace(Duration.ofMillis(graceMs)), aggregator);
     }
 
     /** Returns false if the event is late. */
@@ -221,7 +221,8 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     }
   }
 
-  private static <V> WindowStrategy<V> strategyOf(WindowRules rules, Aggregator<V, ?> aggregator) {
+  private static <V> WindowStrategy<V> strategyOf(
+      WindowDefinition rules, Aggregator<V, ?> aggregator) {
     return switch (rules.kind()) {
       case HOPPING, DAYS -> new FixedWindows<>(rules, aggregator);
       case TRAILING -> new TrailingWindows<>(rules, aggregator);

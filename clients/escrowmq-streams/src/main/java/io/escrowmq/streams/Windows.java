@@ -7,7 +7,7 @@ import java.time.ZoneId;
  * Defines how event time is divided into windows. Lengths are whole milliseconds, from 1 ms to ten
  * years. Immutable.
  */
-public sealed interface Windows permits WindowRules {
+public sealed interface Windows permits WindowDefinition {
   /** Returns consecutive, non-overlapping windows, aligned to the start of 1970 in UTC. */
   static Windows tumbling(Duration size) {
     return hopping(size, size);
@@ -18,7 +18,7 @@ public sealed interface Windows permits WindowRules {
    * 500 windows.
    */
   static Windows hopping(Duration size, Duration advance) {
-    return WindowRules.hopping(size, advance);
+    return WindowDefinition.hopping(size, advance);
   }
 
   /**
@@ -26,17 +26,17 @@ public sealed interface Windows permits WindowRules {
    * proportional to the number of events in its window.
    */
   static Windows trailing(Duration size) {
-    return WindowRules.of(WindowRules.Kind.TRAILING, size);
+    return WindowDefinition.of(WindowDefinition.Kind.TRAILING, size);
   }
 
   /** Returns session windows, which group events that follow each other within the given gap. */
   static Windows session(Duration gap) {
-    return WindowRules.of(WindowRules.Kind.SESSION, gap);
+    return WindowDefinition.of(WindowDefinition.Kind.SESSION, gap);
   }
 
   /** Returns one window per calendar day in the time zone, regardless of the day's length. */
   static Windows days(ZoneId zone) {
-    return WindowRules.days(zone);
+    return WindowDefinition.days(zone);
   }
 
   /**

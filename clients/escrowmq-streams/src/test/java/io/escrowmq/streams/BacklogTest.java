@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** With a backlog, a lane makes further commits while one is on its way. */
+/** With a backlog, a task runner builds further commits while an earlier commit is in flight. */
 final class BacklogTest {
 
   private static final Format<String> TEXT = Format.text();
@@ -21,49 +21,49 @@ final class BacklogTest {
   private final Topology topology = Topology.of("backlog");
   private int parsed;
 
-  private Lab withBacklog() {
+  private MemoryCluster withBacklog() {
     topology.stream("in", TEXT)
         .filter(it -> ++parsed > 0)
         .keyBy("by-key", it -> it, TEXT)
         .count("counts")
         .changes((key, count) -> key + " " + count, TEXT)
         .to("out");
-    Lab lab = new Lab(1, "in");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
     for (int i = 0; i < EVENTS; i++) {
-      lab.broker(0).append("in", i, "", 0, TEXT.encode("k" + i % KEYS));
+      cluster.broker(0).append("in", i, "", 0, TEXT.encode("k" + i % KEYS));
     }
-    return lab;
+    return cluster;
   }
 
-  private static void assertEachCountOnce(Lab lab, String run) {
+  private static void assertEachCountOnce(MemoryCluster cluster, String run) {
     List<String> expected =
         IntStream.range(0, EVENTS).mapToObj(i -> "k" + i % KEYS + " " + (1 + i / KEYS)).toList();
-    assertThat(lab.texts("out").stream().sorted().toList())
+    assertThat(cluster.texts("out").stream().sorted().toList())
         .as(run)
         .isEqualTo(expected.stream().sorted().toList());
   }
 
   @Test
   void aCommitIsSentOnlyWhenTheOneBeforeItIsApplied() {
-    Lab lab = withBacklog();
-    RoughRequests.Weather weather = RoughRequests.Weather.calm();
+    MemoryCluster cluster = withBacklog();
+    FaultyBrokerConnection.Faults faults = FaultyBrokerConnection.Faults.none();
     List<Integer> aheadOfTheBroker = new ArrayList<>();
-    lab.network =
+    cluster.network =
         broker ->
-            new RoughRequests(broker, weather) {
+            new FaultyBrokerConnection(broker, faults) {
               @Override
               public CompletionStage<Commit.Verdict> commit(Commit request) {
-                return weather.later(() -> {
+                return faults.later(() -> {
                   aheadOfTheBroker.add(
-                      parsed - lab.results("out").size() - request.outputs().size());
+                      parsed - cluster.results("out").size() - request.outputs().size());
                   return broker.commit(request).thenApply(BacklogTest::applied);
                 });
               }
             };
-    lab.start(topology, OnPoison.STOP);
-    lab.settle(weather);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle(faults);
 
-    assertEachCountOnce(lab, "calm");
+    assertEachCountOnce(cluster, "calm");
     assertThat(parsed).as("no cycle was done twice").isEqualTo(EVENTS);
     assertThat(aheadOfTheBroker).anyMatch(events -> events > 4_000);
   }
@@ -85,22 +85,22 @@ final class BacklogTest {
     }
   }
 
-  private Lab disturbed(Random random, long memoryBytes) {
-    Lab lab = withBacklog();
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    lab.network = broker -> new RoughRequests(broker, weather);
-    lab.memoryBytes = memoryBytes;
-    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+  private MemoryCluster disturbed(Random random, long memoryBytes) {
+    MemoryCluster cluster = withBacklog();
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    cluster.network = broker -> new FaultyBrokerConnection(broker, faults);
+    cluster.memoryBytes = memoryBytes;
+    StreamsInstance.Worker worker = cluster.start(topology, OnPoison.STOP).workers().get(0);
     for (int step = 0; step < 60; step++) {
       if (random.nextInt(8) == 0) {
-        lab.broker(0).refuseNextCommit();
+        cluster.broker(0).refuseNextCommit();
       }
-      lab.step(worker);
+      cluster.step(worker);
       if (random.nextInt(3) == 0) {
-        weather.pump();
+        faults.deliverOne();
       }
     }
-    lab.settle(weather);
-    return lab;
+    cluster.settle(faults);
+    return cluster;
   }
 }

@@ -18,15 +18,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CompactedInputTest {
   private static final Format<String> TEXT = Format.text();
 
-  private final Lab lab = new Lab(1, 1, List.of("in"));
+  private final MemoryCluster cluster = new MemoryCluster(1, 1, List.of("in"));
   private final Topology topology = Topology.of("app");
 
   private void send(String key, String properties, String body) {
-    lab.broker(0)
+    cluster
+        .broker(0)
         .append(
             "in",
             0,
-            new ReadEvents.Event(lab.nowMs++, 0, 0, key, "", TEXT.encode(body), 0, properties));
+            new ReadEvents.Event(cluster.nowMs++, 0, 0, key, "", TEXT.encode(body), 0, properties));
   }
 
   @Test
@@ -42,11 +43,11 @@ final class CompactedInputTest {
         send("k" + key, "", "" + offset);
       }
       newest.values().stream().sorted().forEach(it -> expected.add("" + it));
-      lab.broker(0).compact("in");
-      lab.replay(topology, 2, random);
-      lab.killAll();
+      cluster.broker(0).compact("in");
+      cluster.replay(topology, 2, random);
+      cluster.killAll();
     }
-    assertThat(lab.texts("out")).isEqualTo(expected);
+    assertThat(cluster.texts("out")).isEqualTo(expected);
   }
 
   @Test
@@ -56,11 +57,11 @@ final class CompactedInputTest {
     send("", "KEYS\u0001tea\u0002", "2");
     send("milk", "KEYS\u0001other\u0002", "3");
     send("rum", "", "4");
-    lab.broker(0).compact("in");
+    cluster.broker(0).compact("in");
     send("", "KEYS\u0001rum\u0002TOMBSTONE\u0001true\u0002", "-");
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.lastValues("out")).isEqualTo(Map.of("tea", "2", "milk", "3"));
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.lastValues("out")).isEqualTo(Map.of("tea", "2", "milk", "3"));
   }
 
   @ParameterizedTest
@@ -69,19 +70,20 @@ final class CompactedInputTest {
     topology.stream("in", TEXT).flatMap(it -> Collections.nCopies(2_500, it), TEXT).to("out");
     send("k", "", "a");
     send("k", "", "b");
-    lab.broker(0).compact("in");
-    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
-    for (int step = 0; step < 20 && lab.texts("out").isEmpty(); step++) {
-      lab.step(worker);
+    cluster.broker(0).compact("in");
+    StreamsInstance.Worker worker = cluster.start(topology, OnPoison.STOP).workers().get(0);
+    for (int step = 0; step < 20 && cluster.texts("out").isEmpty(); step++) {
+      cluster.step(worker);
     }
-    assertThat(lab.texts("out")).hasSizeBetween(1, 1_900);
-    lab.killAll();
+    assertThat(cluster.texts("out")).hasSizeBetween(1, 1_900);
+    cluster.killAll();
     if (superseded) {
       send("k", "", "c");
-      lab.broker(0).compact("in");
+      cluster.broker(0).compact("in");
     }
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(Collections.frequency(lab.texts("out"), superseded ? "c" : "b")).isEqualTo(2_500);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(Collections.frequency(cluster.texts("out"), superseded ? "c" : "b"))
+        .isEqualTo(2_500);
   }
 }

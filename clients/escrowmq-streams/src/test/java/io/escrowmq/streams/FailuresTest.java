@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Events that fail, cycles that are too large, and what is missing or has changed. */
+/**
+ * Failing events, batches that are too large for a commit, and missing or changed brokers, messages
+ * and topologies.
+ */
 final class FailuresTest {
   private static final Format<String> TEXT = Format.text();
 
@@ -195,22 +198,23 @@ final class FailuresTest {
         .count("counts")
         .changes()
         .to("out");
-    Lab lab = new Lab(1, "in");
-    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    StreamsInstance.Worker worker = cluster.start(topology, OnPoison.STOP).workers().get(0);
     Runnable sendAll =
         () ->
             IntStream.range(0, 6_000)
-                .forEach(it -> lab.broker(0).append("in", 0, "", 1_000_000, TEXT.encode("k" + it)));
+                .forEach(
+                    it -> cluster.broker(0).append("in", 0, "", 1_000_000, TEXT.encode("k" + it)));
     sendAll.run();
-    lab.settle();
-    lab.nowMs += 60_000;
-    for (int step = 0; step < 100 && lab.texts("out").isEmpty(); step++) {
-      lab.step(worker);
+    cluster.settle();
+    cluster.nowMs += 60_000;
+    for (int step = 0; step < 100 && cluster.texts("out").isEmpty(); step++) {
+      cluster.step(worker);
     }
-    assertThat(lab.texts("out")).hasSizeBetween(1, 5_999);
+    assertThat(cluster.texts("out")).hasSizeBetween(1, 5_999);
     sendAll.run();
-    lab.settle();
-    assertThat(lab.texts("out")).hasSize(6_000);
+    cluster.settle();
+    assertThat(cluster.texts("out")).hasSize(6_000);
   }
 
   @Test
@@ -219,66 +223,66 @@ final class FailuresTest {
         .keyBy("by-text", it -> it, TEXT)
         .window(Windows.trailing(Duration.ofMillis(1)).grace(Duration.ZERO))
         .count("counts");
-    Lab lab = new Lab(1);
-    lab.broker(0).createTopic("in", 1);
+    MemoryCluster cluster = new MemoryCluster(1);
+    cluster.broker(0).createTopic("in", 1);
     IntStream.range(0, 30_000)
-        .forEach(it -> lab.broker(0).append("in", 0, "", it, TEXT.encode("k" + it % 9)));
-    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+        .forEach(it -> cluster.broker(0).append("in", 0, "", it, TEXT.encode("k" + it % 9)));
+    StreamsInstance.Worker worker = cluster.start(topology, OnPoison.STOP).workers().get(0);
     for (int step = 0; step < 200; step++) {
-      lab.step(worker);
-      assertThat(lab.broker(0).size().rows()).isLessThan(8_000);
+      cluster.step(worker);
+      assertThat(cluster.broker(0).size().rows()).isLessThan(8_000);
     }
-    assertThat(lab.tasks().get(0).counts().events()).isEqualTo(30_000);
+    assertThat(cluster.tasks().get(0).counts().events()).isEqualTo(30_000);
   }
 
   @Test
   void aCycleGoesOnThroughABacklogAndSendsOnlyTheLastCounts() {
     topology.stream("in", TEXT).keyBy("by-text", it -> it, TEXT).count("counts").to("out");
-    Lab lab = new Lab(1, "in");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
     IntStream.range(0, 30_000)
-        .forEach(it -> lab.broker(0).append("in", 0, "", 0, TEXT.encode("k" + it % 3)));
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("10000", "10000", "10000");
+        .forEach(it -> cluster.broker(0).append("in", 0, "", 0, TEXT.encode("k" + it % 3)));
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("10000", "10000", "10000");
   }
 
   @Test
   void anInstanceWaitsForABrokerThatCameLaterAndIsAway() {
     Topology counting = version("in", it -> it.count("counts").to("out"));
-    Lab lab = new Lab(1, "in");
-    lab.start(counting, OnPoison.STOP);
-    lab.killAll();
-    lab.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
-    lab.broker(1).createTopic("in", 1);
-    lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
-    lab.start(counting, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("1");
-    lab.killAll();
-    lab.brokers.remove(1);
-    StreamsInstance without = lab.start(counting, OnPoison.STOP);
-    lab.settle();
-    assertThat(without.trouble()).get().asString().contains("no name server knows broker later");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(counting, OnPoison.STOP);
+    cluster.killAll();
+    cluster.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
+    cluster.broker(1).createTopic("in", 1);
+    cluster.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
+    cluster.start(counting, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("1");
+    cluster.killAll();
+    cluster.brokers.remove(1);
+    StreamsInstance without = cluster.start(counting, OnPoison.STOP);
+    cluster.settle();
+    assertThat(without.lastError()).get().asString().contains("no name server knows broker later");
   }
 
   @Test
   void messagesThatWereDeletedUnreadParkTheTaskUntilAnOperatorGivesThemUp() {
     topology.stream("in", TEXT).to("out");
-    Lab lab = new Lab(1, "in");
-    lab.start(topology, OnPoison.SKIP);
-    lab.settle();
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("lost"));
-    lab.broker(0).deleteMessages("in");
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("kept"));
-    lab.settle();
-    assertThat(lab.stops())
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(topology, OnPoison.SKIP);
+    cluster.settle();
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("lost"));
+    cluster.broker(0).deleteMessages("in");
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("kept"));
+    cluster.settle();
+    assertThat(cluster.stops())
         .singleElement()
         .asString()
         .contains("offset 0 of topic in, queue 0", "deleted before they were read");
-    assertThat(lab.texts("out")).isEmpty();
-    lab.broker(0).resume(true);
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("kept");
+    assertThat(cluster.texts("out")).isEmpty();
+    cluster.broker(0).resume(true);
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("kept");
   }
 
   @Test
@@ -287,15 +291,15 @@ final class FailuresTest {
         .keyBy("by-text", it -> it, TEXT)
         .leftJoin(topology.table("names", TEXT, TEXT), (event, name) -> event + " " + name, TEXT)
         .to("out");
-    Lab lab = new Lab(2, "in");
-    lab.start(topology, OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    lab.settle();
-    assertThat(lab.texts("out")).isEmpty();
-    lab.broker(1).createTopic("names", 1);
-    lab.broker(1).append("names", 0, "a", 0, TEXT.encode("Ann"));
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("a Ann");
+    MemoryCluster cluster = new MemoryCluster(2, "in");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    cluster.settle();
+    assertThat(cluster.texts("out")).isEmpty();
+    cluster.broker(1).createTopic("names", 1);
+    cluster.broker(1).append("names", 0, "a", 0, TEXT.encode("Ann"));
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("a Ann");
   }
 
   @Test
@@ -307,17 +311,17 @@ final class FailuresTest {
         .count("counts")
         .changes()
         .to("out");
-    Lab lab = new Lab(1, "in");
-    lab.start(topology, OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("a"));
-    lab.settle();
-    lab.behindMs = Duration.ofDays(10).toMillis();
-    lab.nowMs += lab.behindMs;
-    lab.settle();
-    assertThat(lab.texts("out")).isEmpty();
-    lab.behindMs = 0;
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("1");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "", cluster.nowMs, TEXT.encode("a"));
+    cluster.settle();
+    cluster.behindMs = Duration.ofDays(10).toMillis();
+    cluster.nowMs += cluster.behindMs;
+    cluster.settle();
+    assertThat(cluster.texts("out")).isEmpty();
+    cluster.behindMs = 0;
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("1");
   }
 
   @Test
@@ -329,21 +333,21 @@ final class FailuresTest {
         .count("counts")
         .changes()
         .to("out");
-    Lab lab = new Lab(1, "in");
-    lab.start(topology, OnPoison.STOP);
-    lab.behindMs = Duration.ofDays(10).toMillis();
-    lab.nowMs += lab.behindMs;
-    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("ahead"));
-    lab.broker(0).append("in", 1, "", lab.nowMs, TEXT.encode("ahead"));
-    lab.settle();
-    lab.nowMs -= lab.behindMs;
-    lab.behindMs = 0;
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.behindMs = Duration.ofDays(10).toMillis();
+    cluster.nowMs += cluster.behindMs;
+    cluster.broker(0).append("in", 0, "", cluster.nowMs, TEXT.encode("ahead"));
+    cluster.broker(0).append("in", 1, "", cluster.nowMs, TEXT.encode("ahead"));
+    cluster.settle();
+    cluster.nowMs -= cluster.behindMs;
+    cluster.behindMs = 0;
 
-    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("in time"));
-    lab.settle();
-    lab.nowMs += Duration.ofHours(2).toMillis();
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("1");
+    cluster.broker(0).append("in", 0, "", cluster.nowMs, TEXT.encode("in time"));
+    cluster.settle();
+    cluster.nowMs += Duration.ofHours(2).toMillis();
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("1");
   }
 
   private static Topology version(String topic, Consumer<Keyed<String, String>> steps) {
@@ -354,12 +358,12 @@ final class FailuresTest {
 
   @Test
   void aNewVersionKeepsTheStateAndTakesOverFromTheOldOne() {
-    Lab lab = new Lab(1, "in");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
     StreamsInstance old =
-        lab.start(version("in", it -> it.count("counts").to("out")), OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    lab.settle();
-    lab.start(
+        cluster.start(version("in", it -> it.count("counts").to("out")), OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    cluster.settle();
+    cluster.start(
         version(
             "in",
             it -> {
@@ -367,37 +371,37 @@ final class FailuresTest {
               it.count("counts").to("out");
             }),
         OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("1", "2");
-    assertThat(lab.texts("more")).containsExactly("1");
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("1", "2");
+    assertThat(cluster.texts("more")).containsExactly("1");
     assertThat(old.tasks()).isEmpty();
-    assertThat(old.trouble()).get().asString().contains("another topology has started");
+    assertThat(old.lastError()).get().asString().contains("another topology has started");
   }
 
   @Test
   void aReplacedInstanceDoesNotTellItsTopologyToANewBroker() {
-    Lab lab = new Lab(1, "in");
-    StreamsInstance old = lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    StreamsInstance old = cluster.start(version("in", it -> it.count("counts")), OnPoison.STOP);
     StreamsInstance next =
-        lab.start(version("in", it -> it.count("more").to("more")), OnPoison.STOP);
-    lab.settle();
-    lab.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
-    lab.broker(1).createTopic("in", 1);
-    lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
+        cluster.start(version("in", it -> it.count("more").to("more")), OnPoison.STOP);
+    cluster.settle();
+    cluster.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
+    cluster.broker(1).createTopic("in", 1);
+    cluster.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
     assertThat(next.connectNewBrokers()).hasSize(1);
     assertThat(old.connectNewBrokers()).isEmpty();
-    lab.settle();
-    assertThat(lab.texts("more")).containsExactly("1");
+    cluster.settle();
+    assertThat(cluster.texts("more")).containsExactly("1");
   }
 
   @Test
   void aFunctionThatHangsForFiveMinutesLetsItsLeaseEnd() {
-    Lab lab = new Lab(1, "in");
+    MemoryCluster cluster = new MemoryCluster(1, "in");
     AtomicInteger takes = new AtomicInteger();
-    lab.network =
+    cluster.network =
         broker ->
-            new RoughRequests(broker, RoughRequests.Weather.calm()) {
+            new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
               @Override
               public CompletionStage<Take.Answer> take(Take request) {
                 takes.incrementAndGet();
@@ -408,49 +412,49 @@ final class FailuresTest {
     topology.stream("in", TEXT)
         .filter(event -> {
           for (int minutes : new int[] {4, 2}) {
-            lab.steadyMs += Duration.ofMinutes(minutes).toMillis();
+            cluster.steadyMs += Duration.ofMinutes(minutes).toMillis();
             takes.set(0);
-            lab.workers().get(0).renewLease();
+            cluster.workers().get(0).renewLease();
             renewals.add(
-                takes.get() + " " + lab.instances.get("member-1").trouble().orElse("well"));
+                takes.get() + " " + cluster.instances.get("member-1").lastError().orElse("well"));
           }
           return true;
         })
         .to("out");
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
     assertThat(renewals)
         .containsExactly(
             "1 well",
             "0 a function has not returned for five minutes, so the tasks on broker-0 are"
                 + " released to other instances");
-    assertThat(instance.trouble()).isEmpty();
+    assertThat(instance.lastError()).isEmpty();
   }
 
   @Test
   void aVersionThatWouldMisreadTheStateIsRefusedAlsoAfterOneThatLacksTheStep() {
-    Lab lab = new Lab(1, "in");
-    lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
-    lab.start(version("in", it -> it.count("other")), OnPoison.STOP);
-    assertThatThrownBy(
-            () -> lab.start(version("in", it -> it.sum("counts", String::length)), OnPoison.STOP))
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(version("in", it -> it.count("counts")), OnPoison.STOP);
+    cluster.start(version("in", it -> it.count("other")), OnPoison.STOP);
+    assertThatThrownBy(() ->
+            cluster.start(version("in", it -> it.sum("counts", String::length)), OnPoison.STOP))
         .hasMessageContaining(
             "has stored state for 'count by by-text', but this topology defines the step as"
                 + " 'sum by by-text'");
     assertThatThrownBy(
-            () -> lab.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
+            () -> cluster.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
         .hasMessageContaining("it may be a different application");
   }
 
   @Test
   void aBrokerThatHasLostItsPartIsNoticed() {
     Topology counting = version("in", it -> it.count("counts"));
-    Lab lab = new Lab(2, "in");
-    lab.start(counting, OnPoison.STOP);
-    lab.killAll();
-    lab.brokers.set(0, new MemoryBroker("broker-0", () -> Instant.EPOCH));
-    assertThatThrownBy(() -> lab.start(counting, OnPoison.STOP))
+    MemoryCluster cluster = new MemoryCluster(2, "in");
+    cluster.start(counting, OnPoison.STOP);
+    cluster.killAll();
+    cluster.brokers.set(0, new MemoryBroker("broker-0", () -> Instant.EPOCH));
+    assertThatThrownBy(() -> cluster.start(counting, OnPoison.STOP))
         .hasMessageContaining("broker broker-0 does not have the state");
   }
 }

@@ -79,12 +79,12 @@ final class IsolatedFailuresTest {
 
   @Test
   void theStoredRouteDoesNotChange() {
-    Lab lab = new Lab(1, "in");
-    lab.start(failingAfterOutputs(), OnPoison.DEAD_LETTER);
-    lab.broker(0).append("in", 0, "", 0, TEXT.encode("key"));
-    lab.nowMs += 60_000;
-    lab.settle();
-    assertThat(lab.broker(0).deadLetters())
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(failingAfterOutputs(), OnPoison.DEAD_LETTER);
+    cluster.broker(0).append("in", 0, "", 0, TEXT.encode("key"));
+    cluster.nowMs += 60_000;
+    cluster.settle();
+    assertThat(cluster.broker(0).deadLetters())
         .map(it -> it.route() + " " + TEXT.decode(it.body()))
         .containsExactly("results/result:999:a2V5 b");
   }

@@ -31,7 +31,7 @@ final class OrderDependencyAnalyzerTest {
   private static final Format<String> TEXT = Format.text();
 
   private final Topology topology = Topology.of("order");
-  private final Lab lab = new Lab(1, "prices", "sales");
+  private final MemoryCluster cluster = new MemoryCluster(1, "prices", "sales");
 
   private void joinPrices() {
     topology.stream("sales", TEXT)
@@ -41,8 +41,8 @@ final class OrderDependencyAnalyzerTest {
   }
 
   private void send(String topic, int queue, String key, String body) {
-    lab.broker(0).append(topic, queue, key, lab.nowMs, TEXT.encode(body));
-    lab.nowMs++;
+    cluster.broker(0).append(topic, queue, key, cluster.nowMs, TEXT.encode(body));
+    cluster.nowMs++;
   }
 
   @Test
@@ -56,11 +56,11 @@ final class OrderDependencyAnalyzerTest {
       send("sales", i, "", "" + i);
     }
     for (int instances = 1; instances <= 2; instances++) {
-      IntStream.range(0, instances).forEach(it -> lab.start(topology, OnPoison.STOP));
-      lab.settle();
-      assertThat(lab.texts("bills"))
+      IntStream.range(0, instances).forEach(it -> cluster.start(topology, OnPoison.STOP));
+      cluster.settle();
+      assertThat(cluster.texts("bills"))
           .isEqualTo(IntStream.range(0, sales).mapToObj(it -> it + "=" + it / 100).toList());
-      lab.reset();
+      cluster.reset();
     }
   }
 
@@ -68,9 +68,9 @@ final class OrderDependencyAnalyzerTest {
   void moreEventsOfOneMillisecondThanACommitHoldsKeepTheirOrder() {
     joinPrices();
     send("prices", 0, "tea", "1");
-    lab.network =
+    cluster.network =
         broker ->
-            new RoughRequests(broker, RoughRequests.Weather.calm()) {
+            new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
               @Override
               public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
                 return super.events(request)
@@ -78,17 +78,20 @@ final class OrderDependencyAnalyzerTest {
               }
             };
     IntStream.range(0, 9_000)
-        .forEach(it -> lab.broker(0).append("sales", 1, "", 0, TEXT.encode("" + it)));
-    lab.broker(0).append("prices", 1, "tea", 0, TEXT.encode("2"));
-    lab.nowMs++;
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("bills"))
+        .forEach(it -> cluster.broker(0).append("sales", 1, "", 0, TEXT.encode("" + it)));
+    cluster.broker(0).append("prices", 1, "tea", 0, TEXT.encode("2"));
+    cluster.nowMs++;
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("bills"))
         .as("within a millisecond, tables go first")
         .isEqualTo(IntStream.range(0, 9_000).mapToObj(it -> it + "=2").toList());
   }
 
-  /** A server knows no order within a millisecond. */
+  /**
+   * Removes the sequence numbers from a response, because a real server does not order the messages
+   * of one millisecond.
+   */
   private static ReadEvents.Answer withoutSequences(ReadEvents.Answer answer) {
     List<ReadEvents.Page> pages =
         answer.pages().stream()
@@ -120,19 +123,19 @@ final class OrderDependencyAnalyzerTest {
               return all + one;
             })
         .to("out");
-    lab.start(topology, OnPoison.STOP);
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    cluster.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
     IntStream.range(0, 10).forEach(it -> send("sales", it, "", "" + it));
-    lab.settle();
-    assertThat(lab.texts("out")).last().isEqualTo("01234");
+    cluster.settle();
+    assertThat(cluster.texts("out")).last().isEqualTo("01234");
 
     poison.set("");
-    lab.killAll();
-    lab.broker(0).resume(false);
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out")).last().isEqualTo("0123456789");
+    cluster.killAll();
+    cluster.broker(0).resume(false);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out")).last().isEqualTo("0123456789");
   }
 
   @Test
@@ -147,7 +150,7 @@ final class OrderDependencyAnalyzerTest {
             now.description().replace(OrderDependencyAnalyzer.DESCRIPTION, ""),
             now.drawing());
     assertThat(old.version()).as("older instances release their tasks").isNotEqualTo(now.version());
-    MemoryBroker broker = lab.broker(0);
+    MemoryBroker broker = cluster.broker(0);
     send("prices", 0, "tea", "300");
     send("sales", 0, "", "old");
     broker.open(
@@ -184,17 +187,19 @@ final class OrderDependencyAnalyzerTest {
     send("sales", 1, "", "next");
     send("prices", 0, "tea", "400");
     send("sales", 0, "", "last");
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("bills")).containsExactly("old=300", "next=300", "last=400");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("bills")).containsExactly("old=300", "next=300", "last=400");
   }
 
   private Commit.Task oldTask(TaskName name, List<Commit.Change> changes) {
     TaskRow.Progress progress =
         name.isPartition()
-            ? new TaskRow.Progress(Map.of(), Map.of(), lab.nowMs)
+            ? new TaskRow.Progress(Map.of(), Map.of(), cluster.nowMs)
             : new TaskRow.Progress(
-                Map.of("", 1L), Map.of("", lab.nowMs - 2, "(arrival)", lab.nowMs - 3), lab.nowMs);
+                Map.of("", 1L),
+                Map.of("", cluster.nowMs - 2, "(arrival)", cluster.nowMs - 3),
+                cluster.nowMs);
     return new Commit.Task(
         new TaskRow(
             name,
@@ -214,17 +219,17 @@ final class OrderDependencyAnalyzerTest {
         .flatMap(it -> IntStream.range(0, 5_000).mapToObj(i -> it + i).toList(), TEXT)
         .to("out");
     send("sales", 0, "", "a");
-    while (lab.texts("out").size() < 5_000) {
-      int before = lab.texts("out").size();
-      lab.killAll();
-      StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
-      for (int step = 0; step < 20 && lab.texts("out").size() == before; step++) {
-        lab.step(worker);
+    while (cluster.texts("out").size() < 5_000) {
+      int before = cluster.texts("out").size();
+      cluster.killAll();
+      StreamsInstance.Worker worker = cluster.start(topology, OnPoison.STOP).workers().get(0);
+      for (int step = 0; step < 20 && cluster.texts("out").size() == before; step++) {
+        cluster.step(worker);
       }
-      assertThat(lab.texts("out").size() - before).isBetween(1, 1_900);
+      assertThat(cluster.texts("out").size() - before).isBetween(1, 1_900);
     }
-    lab.settle();
-    assertThat(lab.texts("out"))
+    cluster.settle();
+    assertThat(cluster.texts("out"))
         .isEqualTo(IntStream.range(0, 5_000).mapToObj(it -> "a" + it).toList());
   }
 
@@ -233,23 +238,23 @@ final class OrderDependencyAnalyzerTest {
     joinPrices();
     send("prices", 0, "tea", "300");
     send("sales", 0, "", "skipped");
-    Instant start = Instant.ofEpochMilli(lab.nowMs);
+    Instant start = Instant.ofEpochMilli(cluster.nowMs);
     send("sales", 0, "", "first");
-    lab.settings = it -> it.startFrom(start);
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    lab.killAll();
+    cluster.settings = it -> it.startFrom(start);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    cluster.killAll();
     send("sales", 1, "", "second");
-    lab.settings = Streams.Builder::startFromNow;
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("bills")).containsExactly("first=300", "second=300");
+    cluster.settings = Streams.Builder::startFromNow;
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("bills")).containsExactly("first=300", "second=300");
 
-    lab.reset();
-    lab.start(topology, OnPoison.STOP);
+    cluster.reset();
+    cluster.start(topology, OnPoison.STOP);
     send("sales", 0, "", "third");
-    lab.settle();
-    assertThat(lab.texts("bills")).containsExactly("third=300");
+    cluster.settle();
+    assertThat(cluster.texts("bills")).containsExactly("third=300");
   }
 
   @Test
@@ -257,20 +262,20 @@ final class OrderDependencyAnalyzerTest {
     topology.stream("sales", TEXT).to("out");
     Topology canary = Topology.of("order");
     canary.stream("sales", TEXT).filter(it -> false).to("out");
-    StreamsInstance old = lab.start(topology, OnPoison.STOP);
-    lab.start(canary, OnPoison.STOP);
-    lab.settle();
-    lab.nowMs += 60_000;
+    StreamsInstance old = cluster.start(topology, OnPoison.STOP);
+    cluster.start(canary, OnPoison.STOP);
+    cluster.settle();
+    cluster.nowMs += 60_000;
     old.connectNewBrokers();
-    lab.settle();
+    cluster.settle();
     assertThat(old.tasks()).as("while the canary runs").isEmpty();
 
-    lab.lose("member-2");
-    lab.instances.remove("member-2");
+    cluster.lose("member-2");
+    cluster.instances.remove("member-2");
     send("sales", 0, "", "a");
     old.connectNewBrokers();
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("a");
-    assertThat(old.trouble()).isEmpty();
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("a");
+    assertThat(old.lastError()).isEmpty();
   }
 }

@@ -36,10 +36,11 @@ final class PreloadedTableTest {
     return topology;
   }
 
-  private static void sendAll(Lab lab, String topic, String suffix) {
+  private static void sendAll(MemoryCluster cluster, String topic, String suffix) {
     for (int key = 0; key < KEYS; key++) {
-      lab.broker(key % lab.brokers.size())
-          .append(topic, key / 2, "k" + key, ++lab.nowMs, TEXT.encode("k" + key + suffix));
+      cluster
+          .broker(key % cluster.brokers.size())
+          .append(topic, key / 2, "k" + key, ++cluster.nowMs, TEXT.encode("k" + key + suffix));
     }
   }
 
@@ -51,25 +52,25 @@ final class PreloadedTableTest {
   @MethodSource("seeds")
   void onlyTheRowsFromBeforeTheFirstStartApplyToEarlierEvents(int seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    Lab lab = new Lab(1 + seed % 2, "payments", "cards");
-    sendAll(lab, "payments", "");
-    sendAll(lab, "cards", "=replaced");
-    sendAll(lab, "cards", "=loaded");
-    lab.replay(lookup(), 1 + seed % 3, random);
+    MemoryCluster cluster = new MemoryCluster(1 + seed % 2, "payments", "cards");
+    sendAll(cluster, "payments", "");
+    sendAll(cluster, "cards", "=replaced");
+    sendAll(cluster, "cards", "=loaded");
+    cluster.replay(lookup(), 1 + seed % 3, random);
 
-    lab.killAll();
-    sendAll(lab, "cards", "=before");
-    sendAll(lab, "payments", "");
-    sendAll(lab, "cards", "=after");
-    lab.replay(lookup(), 1 + seed % 3, random);
-    lab.nowMs += Duration.ofHours(1).toMillis();
-    lab.settle();
+    cluster.killAll();
+    sendAll(cluster, "cards", "=before");
+    sendAll(cluster, "payments", "");
+    sendAll(cluster, "cards", "=after");
+    cluster.replay(lookup(), 1 + seed % 3, random);
+    cluster.nowMs += Duration.ofHours(1).toMillis();
+    cluster.settle();
 
     List<String> expected =
         IntStream.range(0, 2 * KEYS)
             .mapToObj(it -> "k" + it / 2 + (it % 2 == 0 ? "=loaded" : "=before"))
             .toList();
-    assertThat(lab.texts("joined")).containsExactlyInAnyOrderElementsOf(expected);
-    assertThat(lab.texts("windowed")).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(cluster.texts("joined")).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(cluster.texts("windowed")).containsExactlyInAnyOrderElementsOf(expected);
   }
 }

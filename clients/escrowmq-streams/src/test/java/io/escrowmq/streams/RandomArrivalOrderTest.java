@@ -53,7 +53,7 @@ final class RandomArrivalOrderTest {
     List<Input> inputs = IntStream.range(0, 40).mapToObj(it -> input()).toList();
     String run = ", seed " + seed + "\n" + topology.describe().replaceAll("(?s)flowchart.*", "");
 
-    Lab first = lab(1, 1);
+    MemoryCluster first = cluster(1, 1);
     StreamsInstance.Worker worker = first.start(topology, OnPoison.STOP).workers().get(0);
     for (Input input : inputs) {
       send(first, input);
@@ -62,33 +62,33 @@ final class RandomArrivalOrderTest {
     first.settle();
     Map<String, List<String>> expected = results(first);
 
-    Lab live = lab(1 + random.nextInt(3), 1 + random.nextInt(4));
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    live.network = broker -> new RoughRequests(broker, weather);
+    MemoryCluster live = cluster(1 + random.nextInt(3), 1 + random.nextInt(4));
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    live.network = broker -> new FaultyBrokerConnection(broker, faults);
     live.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
     IntStream.rangeClosed(0, random.nextInt(2)).forEach(it -> live.start(topology, OnPoison.STOP));
     for (Input input : inputs) {
       send(live, input);
-      live.stir(topology, weather, random);
+      live.runWithRandomFailures(topology, faults, random);
     }
-    live.settle(weather);
+    live.settle(faults);
     assertThat(results(live)).as("live" + run).isEqualTo(expected);
 
     live.reset();
     live.replay(topology, 1 + random.nextInt(3), random);
     assertThat(results(live)).as("after a reset" + run).isEqualTo(expected);
 
-    Lab backlog = lab(1, 2 + random.nextInt(5));
+    MemoryCluster backlog = cluster(1, 2 + random.nextInt(5));
     inputs.forEach(it -> send(backlog, it));
     backlog.start(topology, OnPoison.STOP);
     backlog.settle();
     assertThat(results(backlog)).as("as a backlog" + run).isEqualTo(expected);
   }
 
-  private static Lab lab(int brokers, int queues) {
-    Lab lab = new Lab(brokers, queues, TOPICS);
-    lab.settings = it -> it.watermarkPerTopic(true);
-    return lab;
+  private static MemoryCluster cluster(int brokers, int queues) {
+    MemoryCluster cluster = new MemoryCluster(brokers, queues, TOPICS);
+    cluster.settings = it -> it.watermarkPerTopic(true);
+    return cluster;
   }
 
   private Input input() {
@@ -103,22 +103,24 @@ final class RandomArrivalOrderTest {
   }
 
   /** Even the messages of one row go to any queue, as after a change of the number of queues. */
-  private void send(Lab lab, Input input) {
-    lab.nowMs += input.pauseMs();
-    lab.broker(random.nextInt(lab.brokers.size()))
+  private void send(MemoryCluster cluster, Input input) {
+    cluster.nowMs += input.pauseMs();
+    cluster
+        .broker(random.nextInt(cluster.brokers.size()))
         .append(
             input.topic(),
             random.nextInt(60),
             input.key(),
-            lab.nowMs - input.ageMs(),
+            cluster.nowMs - input.ageMs(),
             TEXT.encode(input.body()));
   }
 
-  private Map<String, List<String>> results(Lab lab) {
-    assertThat(lab.stops()).isEmpty();
+  private Map<String, List<String>> results(MemoryCluster cluster) {
+    assertThat(cluster.stops()).isEmpty();
     Map<String, List<String>> byKey = new TreeMap<>();
     for (String topic : outputs) {
-      lab.results(topic)
+      cluster
+          .results(topic)
           .forEach(it ->
               byKey
                   .computeIfAbsent(topic + "/" + it.key(), key -> new ArrayList<>())
@@ -224,7 +226,10 @@ final class RandomArrivalOrderTest {
     return "k" + Math.floorMod(value.hashCode(), 3);
   }
 
-  /** Is neither commutative nor associative. */
+  /**
+   * Combines two values with a function that is neither commutative nor associative, so that the
+   * result shows the order.
+   */
   private static String mix(String one, String other) {
     return "" + Math.floorMod((one + "," + other).hashCode(), 9_973);
   }

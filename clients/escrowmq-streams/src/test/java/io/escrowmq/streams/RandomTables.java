@@ -12,7 +12,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Draws steps on tables, and computes the final rows of each from the final rows of its inputs. */
+/**
+ * Adds random table operators to a topology, and computes the expected final rows of each table
+ * from the final rows of its inputs.
+ */
 final class RandomTables {
   private static final Format<String> KEYS = Format.text();
   private static final Format<Long> LONGS = Format.longs();

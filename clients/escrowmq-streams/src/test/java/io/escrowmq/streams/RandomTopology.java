@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A topology drawn from a seed, and beside each of its steps what that gives, computed plainly from
- * whole lists. It has only steps whose results do not depend on the order in which queues are read.
+ * A random topology, with the expected results of each step, which are computed directly from the
+ * complete input. It has only steps whose results do not depend on the order in which queues are
+ * read.
  */
 final class RandomTopology {
   static final Format<Event> EVENTS =
@@ -33,7 +34,7 @@ final class RandomTopology {
 
   final Topology topology = Topology.of("random");
 
-  /** By topic: what is to be there, in any order. */
+  /** The expected events of each output topic, in any order. */
   final Map<String, Flow> streams = new LinkedHashMap<>();
 
   /** By topic: the last value of each ordering key. */
@@ -49,7 +50,10 @@ final class RandomTopology {
   /** Whether a step has no grace period. */
   boolean withoutGrace;
 
-  /** Only a source reads the time out of an event; in expectations it is the event time. */
+  /**
+   * An event. A source step takes the event time from {@code timeMs}; in an expected result, {@code
+   * timeMs} is the expected event time.
+   */
   record Event(String key, long number, long timeMs) {}
 
   /** {@code timed} is false if the times of its events depend on the order of earlier ones. */
@@ -62,9 +66,9 @@ final class RandomTopology {
     }
 
     /** Returns the events that a run has sent to a topic, as {@link #shown}. */
-    List<String> results(Lab lab, String topic) {
+    List<String> results(MemoryCluster cluster, String topic) {
       return shown(
-          lab.results(topic).stream()
+          cluster.results(topic).stream()
               .map(it -> {
                 Event event = EVENTS.decode(it.body());
                 return new Event(event.key(), event.number(), it.timeMs());
@@ -97,7 +101,8 @@ final class RandomTopology {
         flows.add(next);
       }
     }
-    // A generator of its own leaves the steps above as they were for the seeds that once failed.
+    // Use a separate generator, so that seeds that once found a fault still produce the same steps
+    // above.
     Random more = new Random(31L * inputs.hashCode() + rows.hashCode());
     if (more.nextBoolean()) {
       addTables(more);
@@ -248,7 +253,7 @@ final class RandomTopology {
     return "step-" + ++names;
   }
 
-  /** Mostly a recent one, so that chains come about. */
+  /** Picks a stream at random, preferring the newest, so that long chains of steps form. */
   private Flow pick() {
     return flows.get(random.nextBoolean() ? flows.size() - 1 : random.nextInt(flows.size()));
   }
@@ -367,7 +372,10 @@ final class RandomTopology {
         true);
   }
 
-  /** A processor that counts what lies in each 20 s, and tells it 10 s later. */
+  /**
+   * Adds a processor that counts the events of each 20 s interval, and emits the count 10 s after
+   * the interval.
+   */
   private Flow buckets(Flow flow) {
     Processor<String, Event, String, Event> processor =
         new Processor<>() {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random topologies on one to three brokers, while instances come, die and hang, and the network
- * delays, repeats and loses: the results are those of a plain computation, and no event is late.
- * Each topology runs live, again after a reset, and as a backlog with other numbers of brokers,
- * queues and instances. It then does the same with late events, where the reference is one instance
- * that processes each message on its arrival.
+ * Random topologies on one to three brokers, while instances start, die and hang, and requests are
+ * delayed, duplicated and lost. The results must equal those of a direct computation, and no event
+ * may be late. Each topology runs live, again after a reset, and as a backlog with other numbers of
+ * brokers, queues and instances. It then does the same with late events, where the reference is one
+ * instance that processes each message on its arrival.
  */
 final class RandomTopologyTest {
   private static final List<String> TOPICS = List.of("one", "two");
@@ -64,17 +64,17 @@ final class RandomTopologyTest {
 
   private static void run(long seed, boolean replays, boolean lateEvents) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    Lab lab = new Lab(1 + random.nextInt(3), "one", "two", "rows");
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    lab.network = broker -> new RoughRequests(broker, weather);
-    lab.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
+    MemoryCluster cluster = new MemoryCluster(1 + random.nextInt(3), "one", "two", "rows");
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    cluster.network = broker -> new FaultyBrokerConnection(broker, faults);
+    cluster.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
     List<Input> messages = new ArrayList<>();
-    Map<String, Long> rows = fillTable(lab.nowMs, random, messages);
-    messages.forEach(it -> it.sendTo(lab, random));
+    Map<String, Long> rows = fillTable(cluster.nowMs, random, messages);
+    messages.forEach(it -> it.sendTo(cluster, random));
     Map<String, List<RandomTopology.Event>> inputs = new LinkedHashMap<>();
     TOPICS.forEach(it -> inputs.put(it, new ArrayList<>()));
     List<Input> sends = new ArrayList<>();
-    long nowMs = lab.nowMs + 1;
+    long nowMs = cluster.nowMs + 1;
     for (int i = random.nextInt(60); i > 0; i--) {
       // Some pauses are long enough for queues to be idle. Events are up to 5 s older than their
       // arrival.
@@ -91,19 +91,22 @@ final class RandomTopologyTest {
     RandomTopology drawn = new RandomTopology(random, inputs, rows);
     if (seed % 4 < 2) {
       TopologyGraph graph = (TopologyGraph) drawn.topology;
-      graph.rules().steps().forEach(step -> graph.storeHints().changelogStores().add(step.name()));
+      graph
+          .compatibility()
+          .steps()
+          .forEach(step -> graph.storeHints().changelogStores().add(step.name()));
     }
-    lab.start(drawn.topology, OnPoison.STOP);
-    sendLive(sends, lab, drawn, weather, random);
-    lab.settle(weather);
+    cluster.start(drawn.topology, OnPoison.STOP);
+    sendLive(sends, cluster, drawn, faults, random);
+    cluster.settle(faults);
     String run =
         "seed " + seed + "\n" + drawn.topology.describe().replaceAll("(?s)flowchart.*", "");
-    finish("live, " + run, lab, drawn);
+    finish("live, " + run, cluster, drawn);
     if (replays) {
-      replay(run, lab, drawn, messages, random);
+      replay(run, cluster, drawn, messages, random);
     }
     if (lateEvents) {
-      new LateEventRuns(drawn, random).compare(run);
+      new LateEventComparison(drawn, random).compare(run);
     }
   }
 
@@ -114,28 +117,33 @@ final class RandomTopologyTest {
    */
   private static void sendLive(
       List<Input> sends,
-      Lab lab,
+      MemoryCluster cluster,
       RandomTopology drawn,
-      RoughRequests.Weather weather,
+      FaultyBrokerConnection.Faults faults,
       Random random) {
     for (int i = 0; i < sends.size(); i++) {
-      sends.get(i).sendTo(lab, random);
+      sends.get(i).sendTo(cluster, random);
       if (!drawn.withoutGrace
           || i + 1 == sends.size()
-          || sends.get(i + 1).arrivesMs() > lab.nowMs) {
-        lab.stir(drawn.topology, weather, random);
+          || sends.get(i + 1).arrivesMs() > cluster.nowMs) {
+        cluster.runWithRandomFailures(drawn.topology, faults, random);
       }
     }
   }
 
   private static void replay(
-      String run, Lab lab, RandomTopology drawn, List<Input> messages, Random random) {
-    lab.reset();
-    lab.replay(drawn.topology, 1 + random.nextInt(3), random);
-    finish("after a reset, " + run, lab, drawn);
+      String run,
+      MemoryCluster cluster,
+      RandomTopology drawn,
+      List<Input> messages,
+      Random random) {
+    cluster.reset();
+    cluster.replay(drawn.topology, 1 + random.nextInt(3), random);
+    finish("after a reset, " + run, cluster, drawn);
 
-    Lab other =
-        new Lab(1 + random.nextInt(2), 1 + random.nextInt(5), List.of("one", "two", "rows"));
+    MemoryCluster other =
+        new MemoryCluster(
+            1 + random.nextInt(2), 1 + random.nextInt(5), List.of("one", "two", "rows"));
     messages.forEach(it -> it.sendTo(other, random));
     other.replay(drawn.topology, 1 + random.nextInt(2), random);
     finish("as a backlog, " + run, other, drawn);
@@ -145,14 +153,14 @@ final class RandomTopologyTest {
   @SuppressWarnings("ArrayRecordComponent")
   private record Input(String topic, String key, long arrivesMs, byte[] body) {
     /** The rows of the table arrive in one millisecond, so each key keeps to one queue. */
-    void sendTo(Lab lab, Random random) {
+    void sendTo(MemoryCluster cluster, Random random) {
       int place = key.isEmpty() ? random.nextInt(60) : key.hashCode();
-      lab.nowMs = arrivesMs;
-      lab.broker(place % lab.brokers.size()).append(topic, place / 3, key, 0, body);
+      cluster.nowMs = arrivesMs;
+      cluster.broker(place % cluster.brokers.size()).append(topic, place / 3, key, 0, body);
     }
   }
 
-  /** More than a first cycle takes. */
+  /** Adds more table messages than the first batch of a task runner processes. */
   private static Map<String, Long> fillTable(long nowMs, Random random, List<Input> messages) {
     Map<String, Long> rows = new HashMap<>();
     for (int i = random.nextInt(200); i > 0; i--) {
@@ -166,31 +174,32 @@ final class RandomTopologyTest {
     return rows;
   }
 
-  private static void finish(String run, Lab lab, RandomTopology drawn) {
-    lab.nowMs += Duration.ofHours(1).toMillis();
-    lab.settle();
-    compare(run, lab, drawn);
+  private static void finish(String run, MemoryCluster cluster, RandomTopology drawn) {
+    cluster.nowMs += Duration.ofHours(1).toMillis();
+    cluster.settle();
+    compare(run, cluster, drawn);
   }
 
-  private static void compare(String run, Lab lab, RandomTopology drawn) {
-    assertThat(lab.stops()).as(run).isEmpty();
-    assertThat(lab.instances.values().stream().flatMap(it -> it.trouble().stream()))
+  private static void compare(String run, MemoryCluster cluster, RandomTopology drawn) {
+    assertThat(cluster.stops()).as(run).isEmpty();
+    assertThat(cluster.instances.values().stream().flatMap(it -> it.lastError().stream()))
         .as(run)
         .isEmpty();
-    assertThat(lab.tasks().stream().mapToLong(it -> it.counts().late()).sum())
+    assertThat(cluster.tasks().stream().mapToLong(it -> it.counts().late()).sum())
         .as("late events, " + run)
         .isZero();
     drawn.streams.forEach((topic, flow) ->
-        assertThat(flow.results(lab, topic))
+        assertThat(flow.results(cluster, topic))
             .as(topic + ", " + run)
             .isEqualTo(flow.shown(flow.expected())));
     drawn.tables.forEach((topic, expected) ->
-        assertThat(lab.lastValues(topic)).as(topic + ", " + run).isEqualTo(expected));
-    for (MemoryBroker broker : lab.brokers) {
+        assertThat(cluster.lastValues(topic)).as(topic + ", " + run).isEqualTo(expected));
+    for (MemoryBroker broker : cluster.brokers) {
       assertThat(broker.tasks().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus))
           .as("the size of state, " + run)
           .isEqualTo(broker.size());
-      // Seven keys in the table and in each count: windows, joins and timers have left nothing.
+      // Only the seven keys of the table and of each count may remain; windows, joins and timers
+      // must have deleted all their state.
       assertThat(broker.size().rows())
           .as("rows that are left, " + run)
           .isLessThanOrEqualTo(drawn.maxRows());

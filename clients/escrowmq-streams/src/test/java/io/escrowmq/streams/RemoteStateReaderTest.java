@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * State as it is stored ({@code docs/formats/streams.md}). What was written like this must stay
+ * The stored format of state ({@code docs/formats/streams.md}). Rows in this format must stay
  * readable.
  */
 final class RemoteStateReaderTest {
@@ -53,13 +53,13 @@ final class RemoteStateReaderTest {
 
   @Test
   void rows() {
-    Lab lab = new Lab(1, "in", "t");
-    lab.start(everyKind(), OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
-    lab.broker(0).append("t", 0, "a", 0, TEXT.encode("v"));
-    lab.settle();
+    MemoryCluster cluster = new MemoryCluster(1, "in", "t");
+    cluster.start(everyKind(), OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    cluster.broker(0).append("t", 0, "a", 0, TEXT.encode("v"));
+    cluster.settle();
 
-    assertThat(storedRows(lab))
+    assertThat(storedRows(cluster))
         .isEqualTo(
             """
             [00]avg=a -> [0000000000000001]@[00000000000000]
@@ -92,14 +92,14 @@ final class RemoteStateReaderTest {
 
   @Test
   void rowsAndSignaturesOfTableSteps() {
-    Lab lab = new Lab(1, "in", "t");
+    MemoryCluster cluster = new MemoryCluster(1, "in", "t");
     Topology topology = everyTableStep();
-    lab.start(topology, OnPoison.STOP);
-    lab.broker(0).append("in", 0, "o", 0, TEXT.encode("v"));
-    lab.broker(0).append("t", 0, "a", 0, TEXT.encode("a"));
-    lab.nowMs++;
-    lab.settle();
-    assertThat(storedRows(lab))
+    cluster.start(topology, OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "o", 0, TEXT.encode("v"));
+    cluster.broker(0).append("t", 0, "a", 0, TEXT.encode("a"));
+    cluster.nowMs++;
+    cluster.settle();
+    assertThat(storedRows(cluster))
         .isEqualTo(
             """
             [00]expiry-table-t:[0001]a[008000000005265c008000000000000000]
@@ -117,7 +117,7 @@ final class RemoteStateReaderTest {
             [00]table-t=a -> a
             [03]grp=g -> [0231]\
             """);
-    assertThat(((TopologyGraph) topology).rules().steps())
+    assertThat(((TopologyGraph) topology).compatibility().steps())
         .extracting(it -> it.name() + ": " + it.meaning())
         .containsExactly(
             "table-t: table t",
@@ -170,20 +170,20 @@ final class RemoteStateReaderTest {
         "sor", TEXT, (key, value, context) -> context.sortedState(TEXT).put(-2, "v"), TEXT);
     topology.stateSignature("sor", "own text");
     ((TopologyGraph) topology).storeHints().changelogStores().add("ord");
-    Lab lab = new Lab(1, "in");
-    lab.start(topology, OnPoison.STOP);
-    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
-    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
-    lab.settle();
-    assertThat(storedRows(lab).lines().filter(it -> it.startsWith("[00]ord")))
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    cluster.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    cluster.settle();
+    assertThat(storedRows(cluster).lines().filter(it -> it.startsWith("[00]ord")))
         .as("the changelog")
         .containsExactly(
             "[00]ord[230000000000000000] -> [0202]a[5002000000000000010000000000000000000001]a[02000000000000010000000000000000010001]a");
-    lab.killAll();
-    lab.memoryBytes = 0;
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(storedRows(lab).lines())
+    cluster.killAll();
+    cluster.memoryBytes = 0;
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(storedRows(cluster).lines())
         .containsExactly(
             "[00]ord:[0001]a[0280000000000001008000000000000000] -> a",
             "[00]ord:[0001]a[0280000000000001008000000000000001] -> a",
@@ -191,7 +191,7 @@ final class RemoteStateReaderTest {
             "[00]ses:[0001]a[0080000000000001008000000000000100] -> aa",
             "[00]ses@[8000000000002bf9]a",
             "[00]sor:[0001]a[037ffffffffffffffe8000000000000000] -> v");
-    assertThat(((TopologyGraph) topology).rules().steps())
+    assertThat(((TopologyGraph) topology).compatibility().steps())
         .extracting(it -> it.name() + ": " + it.meaning())
         .containsExactly(
             "k: keys",
@@ -200,16 +200,19 @@ final class RemoteStateReaderTest {
             "sor: processor by k; own text");
   }
 
-  private static String storedRows(Lab lab) {
+  private static String storedRows(MemoryCluster cluster) {
     ReadState all =
         new ReadState(
             "stored", "", List.of(), List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
-    return lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
+    return cluster.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
         .map(it -> shown(it.key()) + (it.value().length == 0 ? "" : " -> " + shown(it.value())))
         .collect(Collectors.joining("\n"));
   }
 
-  /** Letters and signs as they are, other bytes in hexadecimal, between brackets. */
+  /**
+   * Formats bytes as text: printable characters unchanged, and other bytes in hexadecimal between
+   * brackets.
+   */
   private static String shown(byte[] bytes) {
     StringBuilder text = new StringBuilder();
     for (byte one : bytes) {

@@ -56,7 +56,10 @@ final class SemanticsTest {
     send("in", 0, events);
   }
 
-  /** Brings every queue there, by events of another key. */
+  /**
+   * Advances the watermark of every queue of a topic to the given second, by sending events with an
+   * unrelated key.
+   */
   private void watermark(String topic, long second) {
     IntStream.range(0, 4).forEach(queue -> send(topic, queue, "other@" + second));
   }
@@ -309,13 +312,13 @@ final class SemanticsTest {
   @Test
   void ofTwoMessagesOfATableTheLaterInTheQueueWinsAndWhatTheRetentionTookIsMissing() {
     Table<String, String> names = topology.table("names", TEXT, TEXT);
-    Lab lab = new Lab(1, "names");
-    lab.broker(0).append("names", 0, "gone", 0, TEXT.encode("long ago"));
-    lab.broker(0).deleteMessages("names");
-    lab.broker(0).append("names", 0, "a", 9_000, TEXT.encode("dated later"));
-    lab.broker(0).append("names", 0, "a", 1_000, TEXT.encode("sent later"));
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    MemoryCluster cluster = new MemoryCluster(1, "names");
+    cluster.broker(0).append("names", 0, "gone", 0, TEXT.encode("long ago"));
+    cluster.broker(0).deleteMessages("names");
+    cluster.broker(0).append("names", 0, "a", 9_000, TEXT.encode("dated later"));
+    cluster.broker(0).append("names", 0, "a", 1_000, TEXT.encode("sent later"));
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
     assertThat(((TableNode<String, String>) names).query(instance::queries).page(10).rows())
         .isEqualTo(Map.of("a", "sent later"));
   }
@@ -329,20 +332,22 @@ final class SemanticsTest {
         .reduce("last", (old, next) -> next)
         .changes()
         .to("keyed");
-    Lab lab = new Lab(1, "in");
-    lab.start(topology, OnPoison.STOP);
-    lab.start(topology, OnPoison.STOP);
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    cluster.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     for (int i = 0; i < 400; i++) {
-      lab.broker(0).append("in", i % 2, "", 0, TEXT.encode("ab".charAt(i % 2) + "" + (1_000 + i)));
+      cluster
+          .broker(0)
+          .append("in", i % 2, "", 0, TEXT.encode("ab".charAt(i % 2) + "" + (1_000 + i)));
       if (i == 200) {
-        lab.settle();
-        lab.start(topology, OnPoison.STOP);
+        cluster.settle();
+        cluster.start(topology, OnPoison.STOP);
       }
     }
-    lab.settle();
+    cluster.settle();
     for (String topic : List.of("plain", "keyed")) {
       Map<Integer, List<String>> queues =
-          lab.results(topic).stream()
+          cluster.results(topic).stream()
               .collect(
                   Collectors.groupingBy(
                       Commit.Output::queue,

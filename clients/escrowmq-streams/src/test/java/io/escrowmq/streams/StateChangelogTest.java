@@ -29,7 +29,7 @@ final class StateChangelogTest {
   private static final Duration GRACE = Duration.ofSeconds(2);
   private static final long[] MEMORY_BYTES = {0, 16 << 10, 256 << 10, 64 << 20};
 
-  private final Lab lab = new Lab(1, "in");
+  private final MemoryCluster cluster = new MemoryCluster(1, "in");
   private final List<String> expected = new ArrayList<>();
   private final Map<String, Long> counts = new HashMap<>();
 
@@ -52,18 +52,22 @@ final class StateChangelogTest {
   }
 
   private void send(String key) {
-    lab.broker(0).append("in", expected.size(), "", ++lab.nowMs, TEXT.encode(key));
+    cluster.broker(0).append("in", expected.size(), "", ++cluster.nowMs, TEXT.encode(key));
     expected.add(
-        key + " " + (key.startsWith("k") ? counts.merge(key, 1L, Long::sum) : 1) + " " + lab.nowMs);
+        key
+            + " "
+            + (key.startsWith("k") ? counts.merge(key, 1L, Long::sum) : 1)
+            + " "
+            + cluster.nowMs);
   }
 
   private void assertExactAfterAnHour() {
-    lab.nowMs += Duration.ofHours(1).toMillis();
-    lab.settle();
-    assertThat(lab.texts("out").stream().sorted().toList())
+    cluster.nowMs += Duration.ofHours(1).toMillis();
+    cluster.settle();
+    assertThat(cluster.texts("out").stream().sorted().toList())
         .isEqualTo(expected.stream().sorted().toList());
-    assertThat(lab.tasks().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus))
-        .isEqualTo(lab.broker(0).size());
+    assertThat(cluster.tasks().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus))
+        .isEqualTo(cluster.broker(0).size());
   }
 
   static LongStream seeds() {
@@ -74,22 +78,22 @@ final class StateChangelogTest {
   @MethodSource("seeds")
   void resultsAreExactAcrossFailures(long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    lab.network = broker -> new RoughRequests(broker, weather);
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    cluster.network = broker -> new FaultyBrokerConnection(broker, faults);
     Topology topology = numbering();
     for (int round = 0; round < 40; round++) {
       if (round % 8 == 0) {
-        lab.killAll();
-        lab.memoryBytes = MEMORY_BYTES[random.nextInt(MEMORY_BYTES.length)];
-        lab.start(topology, OnPoison.STOP);
+        cluster.killAll();
+        cluster.memoryBytes = MEMORY_BYTES[random.nextInt(MEMORY_BYTES.length)];
+        cluster.start(topology, OnPoison.STOP);
       }
       int keys = 1 << random.nextInt(13);
       for (int i = random.nextInt(500); i > 0; i--) {
         send((random.nextBoolean() ? "k" : "t") + random.nextInt(keys));
       }
-      lab.stir(topology, weather, random);
+      cluster.runWithRandomFailures(topology, faults, random);
     }
-    lab.settle(weather);
+    cluster.settle(faults);
     assertExactAfterAnHour();
   }
 
@@ -97,9 +101,9 @@ final class StateChangelogTest {
   void shortLivedKeysNeedFewRowsAndNoReadsSoonAfterARestart() {
     List<Commit.Change> written = new ArrayList<>();
     List<ReadState.Range> read = new ArrayList<>();
-    lab.network =
+    cluster.network =
         broker ->
-            new RoughRequests(broker, RoughRequests.Weather.calm()) {
+            new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
               @Override
               public CompletionStage<Commit.Verdict> commit(Commit request) {
                 request.tasks().forEach(it -> written.addAll(it.changes()));
@@ -112,34 +116,34 @@ final class StateChangelogTest {
                 return broker.state(request);
               }
             };
-    lab.memoryBytes = 64 << 20;
+    cluster.memoryBytes = 64 << 20;
     for (int round = 0; round < 20; round++) {
       if (round < 2) {
-        lab.killAll();
-        lab.start(numbering(), OnPoison.STOP);
+        cluster.killAll();
+        cluster.start(numbering(), OnPoison.STOP);
       }
       IntStream.range(0, 1_000).forEach(it -> send("t" + expected.size()));
-      lab.settle();
+      cluster.settle();
     }
     assertExactAfterAnHour();
     assertThat(written.size()).isLessThan(expected.size() / 10);
     assertThat(read.size()).isLessThan(expected.size() / 4);
-    assertThat(lab.broker(0).size()).isEqualTo(StateSize.NONE);
+    assertThat(cluster.broker(0).size()).isEqualTo(StateSize.NONE);
   }
 
   @Test
   void smallCommitsAreMergedAndSurviveRestarts() {
-    lab.memoryBytes = 64 << 20;
+    cluster.memoryBytes = 64 << 20;
     Random random = new Random(1);
     for (int commit = 0; commit < 600; commit++) {
       if (commit % 170 == 0) {
-        lab.killAll();
-        lab.start(numbering(), OnPoison.STOP);
+        cluster.killAll();
+        cluster.start(numbering(), OnPoison.STOP);
       }
       random.ints(10, 0, 1_000).forEach(key -> send((key % 4 == 0 ? "t" : "k") + key));
-      IntStream.range(0, 3).forEach(it -> lab.workers().forEach(lab::step));
+      IntStream.range(0, 3).forEach(it -> cluster.workers().forEach(cluster::step));
     }
-    assertThat(lab.broker(0).size().rows())
+    assertThat(cluster.broker(0).size().rows())
         .as("the segments of four partitions")
         .isBetween(4L * 100, 4L * 128);
     assertExactAfterAnHour();
@@ -147,16 +151,16 @@ final class StateChangelogTest {
 
   @Test
   void anIdleInstanceWithoutMemoryMovesAllKeysToRows() {
-    lab.memoryBytes = 64 << 20;
-    lab.start(numbering(), OnPoison.STOP);
+    cluster.memoryBytes = 64 << 20;
+    cluster.start(numbering(), OnPoison.STOP);
     IntStream.range(0, 9_000).forEach(it -> send("k" + it));
     assertExactAfterAnHour();
-    assertThat(lab.broker(0).size().rows()).isLessThan(500);
-    lab.killAll();
-    lab.memoryBytes = 0;
-    lab.start(numbering(), OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.broker(0).size().rows()).isEqualTo(9_000);
+    assertThat(cluster.broker(0).size().rows()).isLessThan(500);
+    cluster.killAll();
+    cluster.memoryBytes = 0;
+    cluster.start(numbering(), OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.broker(0).size().rows()).isEqualTo(9_000);
     IntStream.range(0, 9_000).forEach(it -> send("k" + it));
     assertExactAfterAnHour();
   }

@@ -100,26 +100,26 @@ final class TableOperatorsTest {
   @Test
   void aForeignKeyMayHaveMoreRowsThanOneEventCanProduce() {
     Table<String, String> joined = left.join("joined", right, it -> it, (l, r) -> r, TEXT);
-    Lab lab = new Lab(1, "left", "right");
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
+    MemoryCluster cluster = new MemoryCluster(1, "left", "right");
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
     TableQuery<String, String> query =
         ((TableNode<String, String>) joined).query(instance::queries);
     int rows = 5_000;
     IntStream.range(0, rows)
-        .forEach(it -> lab.broker(0).append("left", it, "k" + it, 0, TEXT.encode("x")));
-    lab.settle();
-    lab.nowMs++;
-    lab.broker(0).append("right", 0, "x", 0, TEXT.encode("new"));
-    lab.nowMs++;
-    lab.settle();
-    assertThat(lab.stops()).isEmpty();
+        .forEach(it -> cluster.broker(0).append("left", it, "k" + it, 0, TEXT.encode("x")));
+    cluster.settle();
+    cluster.nowMs++;
+    cluster.broker(0).append("right", 0, "x", 0, TEXT.encode("new"));
+    cluster.nowMs++;
+    cluster.settle();
+    assertThat(cluster.stops()).isEmpty();
     assertThat(query.page(2 * rows).rows().values()).hasSize(rows).containsOnly("new");
     IntStream.range(0, rows)
-        .forEach(it -> lab.broker(0).append("left", it, "k" + it, 0, new byte[0]));
-    lab.broker(0).append("right", 0, "x", 0, new byte[0]);
-    lab.nowMs++;
-    lab.settle();
-    assertThat(lab.broker(0).size().rows()).isZero();
+        .forEach(it -> cluster.broker(0).append("left", it, "k" + it, 0, new byte[0]));
+    cluster.broker(0).append("right", 0, "x", 0, new byte[0]);
+    cluster.nowMs++;
+    cluster.settle();
+    assertThat(cluster.broker(0).size().rows()).isZero();
   }
 
   @Test

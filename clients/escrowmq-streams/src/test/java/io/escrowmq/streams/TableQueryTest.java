@@ -128,16 +128,16 @@ final class TableQueryTest {
   @Test
   void aReaderTakesNoTasksAndChecksItsStores() {
     Table<String, Long> counts = keyed.count("counts");
-    Lab lab = new Lab(2, "in");
+    MemoryCluster cluster = new MemoryCluster(2, "in");
     Function<Topology, Streams> reader =
         it ->
             new ReadOnlyStreams(
-                (TopologyGraph) it, () -> List.copyOf(lab.brokers), () -> 0, () -> {});
+                (TopologyGraph) it, () -> List.copyOf(cluster.brokers), () -> 0, () -> {});
     assertThatThrownBy(() -> reader.apply(topology).get(counts, "a"))
         .hasMessageContaining("has no state");
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
-    lab.settle();
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    cluster.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
+    cluster.settle();
     int tasks = instance.tasks().size();
     assertThat(reader.apply(topology).get(counts, "a")).contains(1L);
     Topology other = Topology.of("queries");
@@ -145,8 +145,8 @@ final class TableQueryTest {
         other.stream("in", TEXT).keyBy("by-text", it -> it, TEXT).sum("counts", String::length);
     assertThatThrownBy(() -> reader.apply(other).get(sums, "a"))
         .hasMessageContaining("'count by by-text'");
-    lab.settle();
+    cluster.settle();
     assertThat(instance.tasks()).hasSize(tasks);
-    assertThat(instance.trouble()).isEmpty();
+    assertThat(instance.lastError()).isEmpty();
   }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is refused while a topology is built, how it is described, and its formats. */
+/** The validation and the description of topologies, and the standard formats. */
 final class TopologyTest {
   private static final Format<String> TEXT = Format.text();
   private static final Duration SECOND = Duration.ofSeconds(1);

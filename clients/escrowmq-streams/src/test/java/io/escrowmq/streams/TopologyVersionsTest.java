@@ -51,29 +51,29 @@ final class TopologyVersionsTest {
 
   @Test
   void anInstanceOfAnEarlierVersionReleasesItsTasks() {
-    Lab lab = new Lab(1, "in");
-    StreamsInstance earlier = lab.start(counting("words", "a"), OnPoison.STOP);
-    lab.settle();
+    MemoryCluster cluster = new MemoryCluster(1, "in");
+    StreamsInstance earlier = cluster.start(counting("words", "a"), OnPoison.STOP);
+    cluster.settle();
     Topology next = counting("words", "a");
     next.version("2");
-    StreamsInstance later = lab.start(next, OnPoison.STOP);
-    lab.settle();
+    StreamsInstance later = cluster.start(next, OnPoison.STOP);
+    cluster.settle();
     assertThat(earlier.tasks()).isEmpty();
-    assertThat(later.tasks()).hasSameSizeAs(lab.tasks());
+    assertThat(later.tasks()).hasSameSizeAs(cluster.tasks());
   }
 
   @Test
   void aStreamCanBeExemptFromTheStartTime() {
-    Lab lab = new Lab(1, "events", "rates");
+    MemoryCluster cluster = new MemoryCluster(1, "events", "rates");
     Topology topology = Topology.of("copy");
     for (String topic : List.of("events", "rates")) {
-      lab.broker(0).append(topic, 0, "", 0, TEXT.encode(topic));
+      cluster.broker(0).append(topic, 0, "", 0, TEXT.encode(topic));
       topology.stream(topic, TEXT).to("out");
     }
     topology.readFromOldest("rates");
-    lab.settings = Streams.Builder::startFromNow;
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("rates");
+    cluster.settings = Streams.Builder::startFromNow;
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("rates");
   }
 }

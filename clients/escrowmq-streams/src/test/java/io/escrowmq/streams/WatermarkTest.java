@@ -33,7 +33,7 @@ final class WatermarkTest {
   private static final Format<String> TEXT = Format.text();
 
   private final Topology topology = Topology.of("time");
-  private final Lab lab = new Lab(1, "in");
+  private final MemoryCluster cluster = new MemoryCluster(1, "in");
 
   private Keyed<String, String> keyed() {
     return keyed("in", "by-key");
@@ -59,16 +59,16 @@ final class WatermarkTest {
   }
 
   private void send(int queue, String key, long timeMs) {
-    lab.broker(0).append("in", queue, "", lab.nowMs, TEXT.encode(key + timeMs));
+    cluster.broker(0).append("in", queue, "", cluster.nowMs, TEXT.encode(key + timeMs));
   }
 
   private void pass(long ms) {
-    lab.nowMs += ms;
-    lab.settle();
+    cluster.nowMs += ms;
+    cluster.settle();
   }
 
   private long late() {
-    return lab.tasks().stream().mapToLong(it -> it.counts().late()).sum();
+    return cluster.tasks().stream().mapToLong(it -> it.counts().late()).sum();
   }
 
   /**
@@ -77,54 +77,54 @@ final class WatermarkTest {
    */
   private void assertThatAReplayHasTheSameResults() {
     Random random = new Random(7);
-    lab.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     for (int i = 0; i < 300; i++) {
       send(
           random.nextInt(2),
           "abcde".substring(i % 5, i % 5 + 1),
-          lab.nowMs - random.nextInt(25_000));
-      lab.settle();
+          cluster.nowMs - random.nextInt(25_000));
+      cluster.settle();
       pass(random.nextInt(20) == 0 ? 40_000 : random.nextInt(3_000));
       if (random.nextInt(10) == 0) {
-        lab.killAll();
-        lab.start(topology, OnPoison.STOP);
+        cluster.killAll();
+        cluster.start(topology, OnPoison.STOP);
       }
     }
     pass(3_600_000);
-    List<String> live = lab.texts("out").stream().sorted().toList();
+    List<String> live = cluster.texts("out").stream().sorted().toList();
     long lateLive = late();
-    lab.reset();
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out").stream().sorted().toList()).isNotEmpty().isEqualTo(live);
+    cluster.reset();
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out").stream().sorted().toList()).isNotEmpty().isEqualTo(live);
     assertThat(late()).isEqualTo(lateLive);
   }
 
   @Test
   void aBusyQueueWithARowOfTheFirstReleaseHoldsTheWatermarkBack() {
     count(windows());
-    long quietMs = lab.nowMs;
+    long quietMs = cluster.nowMs;
     send(0, "a", quietMs - 300_000);
-    lab.nowMs += 60_000;
-    long behindMs = lab.nowMs - 300_000;
+    cluster.nowMs += 60_000;
+    long behindMs = cluster.nowMs - 300_000;
     send(1, "b", behindMs);
-    commitAsFirstRelease(List.of(oldSource(0, quietMs), oldSource(1, lab.nowMs)));
+    commitAsFirstRelease(List.of(oldSource(0, quietMs), oldSource(1, cluster.nowMs)));
 
-    lab.nowMs += 1_000;
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    cluster.nowMs += 1_000;
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
     send(1, "b", behindMs + 1_000);
     pass(1_000);
     send(1, "b", behindMs + 20_000);
     pass(1_000);
     assertThat(late()).isZero();
-    assertThat(lab.texts("out")).containsExactly("b760=1");
+    assertThat(cluster.texts("out")).containsExactly("b760=1");
   }
 
   private void commitAsFirstRelease(List<Commit.Task> tasks) {
     Plan plan = ((TopologyGraph) topology).compile(OnPoison.STOP).plan();
     Layout layout = new Layout("0123abcd", List.of("broker-0"), 4, true);
-    MemoryBroker broker = lab.broker(0);
+    MemoryBroker broker = cluster.broker(0);
     broker.open(new Open("time", Optional.of(new Open.Definition(layout, plan))));
     broker.take(
         new Take("time", layout.id(), plan.version(), "old", Take.Wish.SHARE, 10_000, List.of()));
@@ -179,18 +179,20 @@ final class WatermarkTest {
   void withoutTheClockIdleQueuesArePassedOverAndOnlyEventsCloseWindows() {
     count(windows());
     topology.table("rows", TEXT, TEXT);
-    lab.broker(0).createTopic("rows", 1);
-    lab.broker(0).append("rows", 0, "a", lab.nowMs, TEXT.encode("has the time of the clock"));
-    lab.settings = it -> it.followClock(false);
-    lab.start(topology, OnPoison.STOP);
+    cluster.broker(0).createTopic("rows", 1);
+    cluster
+        .broker(0)
+        .append("rows", 0, "a", cluster.nowMs, TEXT.encode("has the time of the clock"));
+    cluster.settings = it -> it.followClock(false);
+    cluster.start(topology, OnPoison.STOP);
     send(0, "a", 1_000);
     pass(3_600_000);
     send(0, "a", 2_000);
     pass(3_600_000);
-    assertThat(lab.texts("out")).isEmpty();
+    assertThat(cluster.texts("out")).isEmpty();
     send(0, "a", 12_000);
-    lab.settle();
-    assertThat(lab.texts("out")).containsExactly("a0=2");
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("a0=2");
   }
 
   @Test
@@ -198,52 +200,54 @@ final class WatermarkTest {
     count(windows());
     send(0, "a", 1_000);
     send(0, "a", 50_000);
-    lab.nowMs += 60_000;
+    cluster.nowMs += 60_000;
     send(1, "a", 2_000);
-    lab.nowMs += 7_200_000;
-    lab.settings = it -> it.followClock(false);
-    lab.start(topology, OnPoison.STOP);
+    cluster.nowMs += 7_200_000;
+    cluster.settings = it -> it.followClock(false);
+    cluster.start(topology, OnPoison.STOP);
     pass(3_600_000);
-    assertThat(lab.texts("out")).containsExactly("a0=1");
+    assertThat(cluster.texts("out")).containsExactly("a0=1");
     assertThat(late()).isOne();
 
-    lab.reset();
-    lab.settings = it -> it.followClock(false).idleAfter(Duration.ofMinutes(10));
-    lab.start(topology, OnPoison.STOP);
+    cluster.reset();
+    cluster.settings = it -> it.followClock(false).idleAfter(Duration.ofMinutes(10));
+    cluster.start(topology, OnPoison.STOP);
     pass(3_600_000);
-    assertThat(lab.texts("out")).containsExactly("a0=2");
+    assertThat(cluster.texts("out")).containsExactly("a0=2");
     assertThat(late()).isZero();
   }
 
   @Test
   void thereIsNoWatermarkBeforeTheFirstEvent() {
     count(windows());
-    lab.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     pass(3_600_000);
     send(0, "a", 1_000);
     pass(29_000);
     send(1, "a", 2_000);
     pass(60_000);
-    assertThat(lab.texts("out")).containsExactly("a0=2");
+    assertThat(cluster.texts("out")).containsExactly("a0=2");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void aTopicThatIsLoadedAfterIdleAfterIsLateOnAnyNumberOfInstances(int instances) {
-    lab.broker(0).createTopic("other", 2);
+    cluster.broker(0).createTopic("other", 2);
     keyed()
         .join(keyed("other", "by-other"), Duration.ofSeconds(1), (one, other) -> one, TEXT)
         .to("out");
     for (String topic : List.of("in", "other")) {
       for (int i = 0; i < 300; i++) {
-        lab.broker(0).append(topic, i, "", 0, TEXT.encode("abc".charAt(i % 3) + "" + 1_000 * i));
-        lab.nowMs += 200;
+        cluster
+            .broker(0)
+            .append(topic, i, "", 0, TEXT.encode("abc".charAt(i % 3) + "" + 1_000 * i));
+        cluster.nowMs += 200;
       }
     }
-    IntStream.range(0, instances).forEach(it -> lab.start(topology, OnPoison.STOP));
+    IntStream.range(0, instances).forEach(it -> cluster.start(topology, OnPoison.STOP));
     pass(3_600_000);
     // The second topic was idle, so its watermark had reached the clock.
-    assertThat(lab.texts("out")).isEmpty();
+    assertThat(cluster.texts("out")).isEmpty();
     assertThat(late()).isEqualTo(300);
   }
 
@@ -251,8 +255,8 @@ final class WatermarkTest {
   @ValueSource(booleans = {false, true})
   void aQueueThatLagsHoldsTheWatermarkUnlessTheWatermarkIsPerTopic(boolean perTopic) {
     count(windows());
-    lab.settings = it -> it.watermarkPerTopic(perTopic);
-    lab.start(topology, OnPoison.STOP);
+    cluster.settings = it -> it.watermarkPerTopic(perTopic);
+    cluster.start(topology, OnPoison.STOP);
     send(0, "a", 1_000);
     send(1, "a", 50_000);
     pass(1);
@@ -265,14 +269,15 @@ final class WatermarkTest {
   void aLongBacklogOnSeveralInstancesKeepsTheRowsOfItsQueuesSmall() {
     count(windows());
     for (int i = 0; i < 8_000; i++) {
-      send(i % 2, "abcde".substring(i % 5, i % 5 + 1), lab.nowMs - (i % 100 == 99 ? 60_000 : 0));
-      lab.nowMs += 10;
+      send(
+          i % 2, "abcde".substring(i % 5, i % 5 + 1), cluster.nowMs - (i % 100 == 99 ? 60_000 : 0));
+      cluster.nowMs += 10;
     }
-    lab.start(topology, OnPoison.STOP);
-    lab.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     pass(3_600_000);
     assertThat(late()).isEqualTo(80);
-    assertThat(lab.tasks()).allMatch(it -> it.bytes().length < 500);
+    assertThat(cluster.tasks()).allMatch(it -> it.bytes().length < 500);
   }
 
   @ParameterizedTest
@@ -300,11 +305,11 @@ final class WatermarkTest {
         .to("out");
     send(0, "a", 0);
     send(0, "a", 2_000);
-    lab.nowMs += 60_000;
-    send(0, "a", lab.nowMs);
-    IntStream.range(0, instances).forEach(it -> lab.start(topology, OnPoison.STOP));
+    cluster.nowMs += 60_000;
+    send(0, "a", cluster.nowMs);
+    IntStream.range(0, instances).forEach(it -> cluster.start(topology, OnPoison.STOP));
     pass(1);
-    assertThat(lab.texts("out")).hasSize(3_003).startsWith("event", "event").endsWith("event");
+    assertThat(cluster.texts("out")).hasSize(3_003).startsWith("event", "event").endsWith("event");
   }
 
   @Test
@@ -312,11 +317,11 @@ final class WatermarkTest {
     count(windows());
     AtomicReference<ReadEvents.Writer> writer =
         new AtomicReference<>(new ReadEvents.Writer("in", "cleaner", 1_000_000));
-    lab.network = broker -> withWriter(broker, writer::get);
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
+    cluster.network = broker -> withWriter(broker, writer::get);
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
     send(0, "a", 1_000_000);
     pass(600_000);
-    lab.settle();
+    cluster.settle();
     assertThat(instance.warning())
         .get()
         .asString()
@@ -324,21 +329,23 @@ final class WatermarkTest {
     send(0, "a", 1_500_000);
     send(1, "a", 1_500_000);
     send(1, "a", 1_001_000);
-    lab.settle();
+    cluster.settle();
     writer.set(new ReadEvents.Writer("in", "", Long.MAX_VALUE));
     pass(60_000);
-    assertThat(lab.texts("out")).containsExactly("a1000=2", "a1500=2");
+    assertThat(cluster.texts("out")).containsExactly("a1000=2", "a1500=2");
     assertThat(instance.warning()).isEmpty();
 
-    lab.reset();
-    lab.start(topology, OnPoison.STOP);
-    lab.settle();
-    assertThat(lab.texts("out")).as("in a replay, the outage is no idleness").contains("a1500=2");
+    cluster.reset();
+    cluster.start(topology, OnPoison.STOP);
+    cluster.settle();
+    assertThat(cluster.texts("out"))
+        .as("in a replay, the outage is no idleness")
+        .contains("a1500=2");
   }
 
   private static StreamRequests withWriter(
       StreamRequests broker, Supplier<ReadEvents.Writer> writer) {
-    return new RoughRequests(broker, RoughRequests.Weather.calm()) {
+    return new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
       @Override
       public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
         return super.events(request)
@@ -369,49 +376,49 @@ final class WatermarkTest {
     long[] boundsMs = {1_000_000, Long.MAX_VALUE};
     for (int i = 0; i < boundsMs.length; i++) {
       int own = i;
-      lab.network = it -> withWriter(it, () -> new ReadEvents.Writer("in", "", boundsMs[own]));
-      lab.start(topology, OnPoison.STOP);
+      cluster.network = it -> withWriter(it, () -> new ReadEvents.Writer("in", "", boundsMs[own]));
+      cluster.start(topology, OnPoison.STOP);
     }
-    lab.settle();
+    cluster.settle();
     "abcdefghijklmnop".chars().forEach(it -> send(it, Character.toString(it), 1_000_000));
     IntStream.range(0, 3).forEach(it -> pass(60_000));
     boundsMs[0] = Long.MAX_VALUE;
     IntStream.range(0, 3).forEach(it -> pass(1_000));
     assertThat(late()).isZero();
-    assertThat(lab.texts("out")).hasSize(16);
+    assertThat(cluster.texts("out")).hasSize(16);
   }
 
   @Test
   void aPartitionStoresTheTimeOfItsEarliestPendingResult() {
     count(windows());
-    lab.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     send(0, "a", 1_000_000);
-    lab.settle();
-    assertThat(lab.tasks().stream().map(it -> it.progress().watermarks().get(TaskRow.PENDING)))
+    cluster.settle();
+    assertThat(cluster.tasks().stream().map(it -> it.progress().watermarks().get(TaskRow.PENDING)))
         .containsOnly(null, 1_009_999L);
     pass(60_000);
-    assertThat(lab.tasks())
+    assertThat(cluster.tasks())
         .noneMatch(it -> it.progress().watermarks().containsKey(TaskRow.PENDING));
   }
 
   @Test
   void timersThatSendNothingHoldNoReader() {
     keyed().window(Windows.tumbling(Duration.ofSeconds(10))).count("counts").to("out");
-    lab.start(topology, OnPoison.STOP);
+    cluster.start(topology, OnPoison.STOP);
     send(0, "a", 1_000_000);
-    lab.settle();
-    assertThat(lab.tasks())
+    cluster.settle();
+    assertThat(cluster.tasks())
         .noneMatch(it -> it.progress().watermarks().containsKey(TaskRow.PENDING));
   }
 
   @Test
   void aDroppedEventIsReportedForFiveMinutesWithItsTimeAndMessage() {
     count(windows());
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    send(0, "a", lab.nowMs);
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    send(0, "a", cluster.nowMs);
     pass(60_000);
     send(1, "a", 1_060);
-    lab.settle();
+    cluster.settle();
     assertThat(instance.warning())
         .get()
         .asString()
@@ -425,21 +432,21 @@ final class WatermarkTest {
   @Test
   void aLateEventThatGoesToATopicIsNoProblem() {
     count(windows().late("late"));
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    send(0, "a", lab.nowMs);
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    send(0, "a", cluster.nowMs);
     pass(60_000);
     send(1, "a", 1_060);
-    lab.settle();
-    assertThat(lab.texts("late")).hasSize(1);
+    cluster.settle();
+    assertThat(cluster.texts("late")).hasSize(1);
     assertThat(instance.warning()).isEmpty();
   }
 
   @Test
   void aQueueWhoseEventsAreFarBehindIsNamedUntilItIsIdle() {
     count(windows());
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
     for (int i = 0; i < 3; i++) {
-      send(0, "a", lab.nowMs);
+      send(0, "a", cluster.nowMs);
       send(1, "b", i);
       pass(10_000);
     }
@@ -454,16 +461,16 @@ final class WatermarkTest {
   @Test
   void aWrongClockMovesNoWatermarkAndIsNamed() {
     count(windows());
-    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    send(0, "a", lab.nowMs);
-    lab.behindMs = -Duration.ofDays(1).toMillis();
-    lab.settle();
-    assertThat(lab.texts("out")).as("the instance is ahead").isEmpty();
+    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
+    send(0, "a", cluster.nowMs);
+    cluster.behindMs = -Duration.ofDays(1).toMillis();
+    cluster.settle();
+    assertThat(cluster.texts("out")).as("the instance is ahead").isEmpty();
 
-    lab.behindMs = Duration.ofDays(1).toMillis();
-    pass(lab.behindMs);
-    lab.settle();
-    assertThat(lab.texts("out")).as("the broker has jumped").isEmpty();
+    cluster.behindMs = Duration.ofDays(1).toMillis();
+    pass(cluster.behindMs);
+    cluster.settle();
+    assertThat(cluster.texts("out")).as("the broker has jumped").isEmpty();
     assertThat(instance.warning())
         .get()
         .asString()

@@ -79,7 +79,7 @@ public final class ExpressionCompiler {
   private Expression compileCall(RexCall call) {
     ScriptPosition position = ScriptPosition.of(call);
     try {
-      return located(
+      return withLocation(
           functions
               .implementation(call.getOperator().getName(), position)
               .apply(new BoundCall(call, this)),
@@ -95,12 +95,12 @@ public final class ExpressionCompiler {
    * Wraps an expression so that its failures are thrown as {@link RowException}s whose message
    * begins with the given location in the script.
    */
-  public static Expression located(Expression expression, String place) {
+  public static Expression withLocation(Expression expression, String location) {
     return row -> {
       try {
         return expression.evaluate(row);
       } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-        throw new RowException(place + ": " + e.getMessage());
+        throw new RowException(location + ": " + e.getMessage());
       }
     };
   }

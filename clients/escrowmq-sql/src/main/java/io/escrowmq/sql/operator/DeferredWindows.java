@@ -26,7 +26,9 @@ import org.apache.calcite.util.ImmutableBitSet;
  */
 record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer> sources) {
   static Optional<RelNode> inputOf(Aggregate aggregate) {
-    return find(aggregate.getInput()).filter(it -> it.suits(aggregate)).map(DeferredWindows::input);
+    return find(aggregate.getInput())
+        .filter(it -> it.canBeAssignedBy(aggregate))
+        .map(DeferredWindows::input);
   }
 
   private static Optional<DeferredWindows> find(RelNode node) {
@@ -72,7 +74,7 @@ record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer>
     return columns.stream().anyMatch(it -> sources.get(it) >= windowStart());
   }
 
-  private boolean suits(Aggregate aggregate) {
+  private boolean canBeAssignedBy(Aggregate aggregate) {
     Set<Integer> grouped = new HashSet<>();
     aggregate.getGroupSet().forEach(it -> grouped.add(sources.get(it)));
     boolean byWindow = grouped.remove(windowStart()) && grouped.remove(windowStart() + 1);

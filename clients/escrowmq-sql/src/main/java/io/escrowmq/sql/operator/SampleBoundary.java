@@ -19,7 +19,7 @@ public final class SampleBoundary {
    * The tables whose topic has messages before the sample, until the first sampled row of each has
    * been read.
    */
-  private final Map<TableDefinition, MessageReader> unseen = new HashMap<>();
+  private final Map<TableDefinition, MessageReader> awaitingFirstRow = new HashMap<>();
 
   private boolean truncated;
 
@@ -32,7 +32,8 @@ public final class SampleBoundary {
       if (topics.contains(table.topic()) && table.primaryKey().isEmpty()) {
         truncated = true;
         if (table.timeColumn() >= 0) {
-          unseen.put(table, new MessageReader(table, context.settings(), context.expressions()));
+          awaitingFirstRow.put(
+              table, new MessageReader(table, context.settings(), context.expressions()));
         }
       }
     }
@@ -40,7 +41,7 @@ public final class SampleBoundary {
 
   /** Receives each message before the trial run processes the message. */
   public void observe(String topic, InputMessage<byte[]> message) {
-    unseen
+    awaitingFirstRow
         .entrySet()
         .removeIf(it ->
             it.getKey().topic().equals(topic)
@@ -63,7 +64,7 @@ public final class SampleBoundary {
    * Returns whether a result may lack input from before the sample. That applies to every running
    * result of a truncated sample, and to a window that starts early enough to contain omitted rows.
    */
-  boolean cuts(Relation result, Row row, long timeMs) {
+  boolean mayLackInput(Relation result, Row row, long timeMs) {
     WindowSpec window = result.window();
     if (!truncated || window == null || !window.closed()) {
       return truncated && result.updateKey() != null;

@@ -72,8 +72,8 @@ record StreamJoinBuilder(
             .columns());
   }
 
-  private JoinSteps steps(Relation left, Relation right) {
-    return new JoinSteps(
+  private JoinStepBuilder steps(Relation left, Relation right) {
+    return new JoinStepBuilder(
         join,
         condition,
         StoredColumns.of(left, condition.leftColumns(needed)),

@@ -70,22 +70,22 @@ public final class TableSink {
 
   private Expression value(int index) {
     ColumnDefinition column = table.columns().get(index);
-    String place = "column " + column.name() + " of " + table.name();
+    String location = "column " + column.name() + " of " + table.name();
     int source = targets.indexOf(index);
     if (source < 0) {
       if (table.orderingKey().contains(index)
           || (column.isWritable() && RequiredColumns.isRequired(table, index))) {
-        throw position.refuse(place + " needs a value; add it to the INSERT");
+        throw position.refuse(location + " needs a value; add it to the INSERT");
       }
       return row -> null;
     }
     try {
-      return ExpressionCompiler.located(
+      return ExpressionCompiler.withLocation(
           TypeConverter.assign(
               row -> row.get(source), result.columns().get(source).type(), column.type()),
-          "line " + position.line() + ", " + place);
+          "line " + position.line() + ", " + location);
     } catch (IllegalArgumentException e) {
-      throw position.refuse(place + ": " + e.getMessage());
+      throw position.refuse(location + ": " + e.getMessage());
     }
   }
 
@@ -120,7 +120,7 @@ public final class TableSink {
               return Row.of(
                   table.name(),
                   json.toJson(converted.select(written)),
-                  boundary.cuts(result, row, time.toEpochMilli()));
+                  boundary.mayLackInput(result, row, time.toEpochMilli()));
             },
             RowFormat.INSTANCE);
   }

@@ -37,7 +37,7 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
    * The state that determines which further rows a partial match accepts. If this state is equal
    * for several partial matches, only the preferred one is kept.
    */
-  private record Future(int instruction, List<@Nullable Object> conditionAccumulators) {}
+  private record ContinuationKey(int instruction, List<@Nullable Object> conditionAccumulators) {}
 
   public PatternMatcher(
       PatternDefinition pattern, List<Expression> arguments, List<Expression> conditions) {
@@ -86,7 +86,7 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
 
   private Attempt advance(Attempt attempt, MatchState state) {
     List<PartialMatch> next = new ArrayList<>();
-    Set<Future> futures = new HashSet<>();
+    Set<ContinuationKey> continuations = new HashSet<>();
     int shared = pattern.conditionTerms();
     for (PartialMatch partial : attempt.partials()) {
       int variable = pattern.program().variableAt(partial.instruction());
@@ -102,8 +102,9 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
         PartialMatch moved = new PartialMatch(instruction, resumeAt, accumulators);
         if (instruction == PatternProgram.ACCEPT) {
           return attempt.with(next, moved);
-        } else if (futures.add(
-            new Future(instruction, Arrays.asList(Arrays.copyOf(tested.toArray(), shared))))) {
+        } else if (continuations.add(
+            new ContinuationKey(
+                instruction, Arrays.asList(Arrays.copyOf(tested.toArray(), shared))))) {
           next.add(moved);
         }
       }

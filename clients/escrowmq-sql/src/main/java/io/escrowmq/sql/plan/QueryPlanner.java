@@ -37,7 +37,7 @@ public final class QueryPlanner {
   private final Map<Integer, ScriptPosition> positions = new HashMap<>();
   private final RelOptCluster cluster = RelConverter.newCluster();
   private final CalciteCatalogReader catalog = QueryValidator.catalog(schema);
-  private int hiddenTables;
+  private int anonymousTables;
 
   public QueryPlanner(FunctionRegistry functions, ScriptSettings settings) {
     this.functions = functions;
@@ -102,10 +102,10 @@ public final class QueryPlanner {
   }
 
   /** Adds a table under a generated name, and returns a reference to it. */
-  SqlIdentifier hide(CatalogTable table, SqlParserPos position) {
-    hiddenTables++;
-    schema.add("$" + hiddenTables, table);
-    return new SqlIdentifier("$" + hiddenTables, position);
+  SqlIdentifier addAnonymousTable(CatalogTable table, SqlParserPos position) {
+    anonymousTables++;
+    schema.add("$" + anonymousTables, table);
+    return new SqlIdentifier("$" + anonymousTables, position);
   }
 
   void requireDeclared(SqlIdentifier name) {
@@ -135,7 +135,8 @@ public final class QueryPlanner {
   RexNode expression(SqlNode expression, RelDataType rowType) {
     SqlParserPos position = expression.getParserPosition();
     SqlNode row =
-        hide(new CatalogTable(rowType, LogicalValues.createEmpty(cluster, rowType)), position);
+        addAnonymousTable(
+            new CatalogTable(rowType, LogicalValues.createEmpty(cluster, rowType)), position);
     SqlNode named =
         SqlValidatorUtil.addAlias(new ExpressionRewriter(functions).rewrite(expression), "$value");
     if (convert(select(named, row)).root() instanceof Project project

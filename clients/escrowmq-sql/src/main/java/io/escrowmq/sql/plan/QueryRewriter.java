@@ -158,7 +158,7 @@ final class QueryRewriter {
     CatalogTable withQuery = withQueries.get(name.toString());
     if (withQuery != null) {
       return SqlValidatorUtil.addAlias(
-          planner.hide(withQuery, name.getParserPosition()), name.toString());
+          planner.addAnonymousTable(withQuery, name.getParserPosition()), name.toString());
     }
     planner.requireDeclared(name);
     return name;
@@ -194,6 +194,7 @@ final class QueryRewriter {
   }
 
   private SqlNode planned(RelNode node, SqlNode clause) {
-    return planner.hide(new CatalogTable(node.getRowType(), node), clause.getParserPosition());
+    return planner.addAnonymousTable(
+        new CatalogTable(node.getRowType(), node), clause.getParserPosition());
   }
 }

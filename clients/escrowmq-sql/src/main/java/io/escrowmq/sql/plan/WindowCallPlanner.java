@@ -32,7 +32,7 @@ final class WindowCallPlanner {
    * One day in January and one in July, which give a time zone's offsets with and without daylight
    * saving time.
    */
-  private static final List<Instant> SEASONS =
+  private static final List<Instant> WINTER_AND_SUMMER =
       List.of(Instant.parse("2026-01-15T00:00:00Z"), Instant.parse("2026-07-15T00:00:00Z"));
 
   private final SqlCall call;
@@ -133,7 +133,7 @@ final class WindowCallPlanner {
       if (slideMs == Timestamps.DAY_MS && sizeMs == slideMs) {
         return new WindowSpec(WindowSpec.Kind.DAYS, sizeMs, slideMs, zone, false);
       }
-      if (SEASONS.stream()
+      if (WINTER_AND_SUMMER.stream()
           .anyMatch(
               it -> zone.getRules().getOffset(it).getTotalSeconds() * 1_000L % slideMs != 0)) {
         throw position.refuse(

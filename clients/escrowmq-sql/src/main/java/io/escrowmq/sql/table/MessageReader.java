@@ -68,7 +68,7 @@ public final class MessageReader {
     try {
       return body.read(bytes);
     } catch (IllegalArgumentException e) {
-      throw misfit(String.valueOf(e.getMessage()));
+      throw mismatch(String.valueOf(e.getMessage()));
     }
   }
 
@@ -89,7 +89,7 @@ public final class MessageReader {
     try {
       return required.check(row.size() == table.columns().size() ? row : complete(row, message));
     } catch (IllegalArgumentException e) {
-      throw misfit(String.valueOf(e.getMessage()));
+      throw mismatch(String.valueOf(e.getMessage()));
     }
   }
 
@@ -136,7 +136,7 @@ public final class MessageReader {
     try {
       return text.isEmpty() ? null : scalars.parse(text, column.type());
     } catch (IllegalArgumentException e) {
-      throw misfit("column " + column.name() + ": " + e.getMessage());
+      throw mismatch("column " + column.name() + ": " + e.getMessage());
     }
   }
 
@@ -149,7 +149,7 @@ public final class MessageReader {
     String key =
         message.orderingKey().isEmpty() ? String.join(" ", message.keys()) : message.orderingKey();
     if (key.isEmpty()) {
-      throw misfit(
+      throw mismatch(
           "the message has no ordering key; the producer must send the PRIMARY KEY as the ordering key");
     }
     if (message.value() == null || Boolean.parseBoolean(message.properties().get("TOMBSTONE"))) {
@@ -158,7 +158,7 @@ public final class MessageReader {
     Row row = read(input);
     String expected = OrderingKeys.of(table, table.primaryKey(), row.select(table.primaryKey()));
     if (!expected.equals(key)) {
-      throw misfit(
+      throw mismatch(
           "the ordering key "
               + SqlValues.quote(key)
               + " must equal the PRIMARY KEY "
@@ -167,7 +167,7 @@ public final class MessageReader {
     return Row.of(key, row);
   }
 
-  private RowException misfit(String cause) {
+  private RowException mismatch(String cause) {
     return new RowException(
         "the message does not fit table "
             + table.name()

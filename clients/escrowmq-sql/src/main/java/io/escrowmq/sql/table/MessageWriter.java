@@ -39,7 +39,7 @@ public final class MessageWriter {
     try {
       return body.write(required.check(row).select(bodyColumns));
     } catch (IllegalArgumentException e) {
-      throw misfit(e);
+      throw mismatch(e);
     }
   }
 
@@ -63,7 +63,7 @@ public final class MessageWriter {
       }
       return message;
     } catch (IllegalArgumentException e) {
-      throw misfit(e);
+      throw mismatch(e);
     }
   }
 
@@ -85,7 +85,7 @@ public final class MessageWriter {
     };
   }
 
-  private RowException misfit(IllegalArgumentException cause) {
+  private RowException mismatch(IllegalArgumentException cause) {
     return new RowException(
         "the result does not fit table "
             + table.name()

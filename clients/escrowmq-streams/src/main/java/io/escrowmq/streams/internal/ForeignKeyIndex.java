@@ -181,13 +181,12 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
     // the child's number.
     byte[] childKey =
         new ByteWriter().raw(level == 0 ? sha256(key) : key).int8((int) child).toArray();
-    node.processingContext().repartition(childStep, new StateKey(childKey), request.bytes());
+    node.context().repartition(childStep, new StateKey(childKey), request.bytes());
   }
 
   private void respond(KeySlots node, Request request) {
     byte[] name = new ByteWriter().int8(level).raw(node.state().key().bytes()).toArray();
-    node.processingContext()
-        .repartition(mergeStep, new StateKey(request.row()), request.response(name));
+    node.context().repartition(mergeStep, new StateKey(request.row()), request.response(name));
   }
 
   private static byte[] sha256(byte[] bytes) {

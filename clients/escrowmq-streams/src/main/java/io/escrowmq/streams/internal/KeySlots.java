@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the values that a store has for the key of the current event or timer. Each
  * value is identified by a {@link StateSlot}.
  */
-public record KeySlots(StateStore store, KeyState state, ProcessingContext processingContext) {
-  public KeySlots(StateStore store, ProcessingContext processingContext) {
-    this(store, processingContext.state(store), processingContext);
+public record KeySlots(StateStore store, KeyState state, ProcessingContext context) {
+  public KeySlots(StateStore store, ProcessingContext context) {
+    this(store, context.state(store), context);
   }
 
   public void put(StateSlot slot, byte @Nullable [] value) {
-    processingContext.put(store, state, slot, value);
+    context.put(store, state, slot, value);
   }
 
   /** Stores the current event in a group, after the other events of the same millisecond. */
   public StateSlot append(int group, byte[] value) {
-    long timeMs = processingContext.timeMs();
+    long timeMs = context.timeMs();
     StateSlot last = state.floor(StateSlot.after(group, timeMs));
     StateSlot slot =
         new StateSlot(
@@ -40,7 +40,7 @@ public record KeySlots(StateStore store, KeyState state, ProcessingContext proce
   }
 
   public long watermark() {
-    return processingContext.watermark(store);
+    return context.watermark(store);
   }
 
   /**

@@ -48,11 +48,11 @@ public final class OrderDependencyAnalyzer {
    * each value.
    */
   private static boolean observesIntermediateValues(TopologyNode node, boolean timed) {
-    for (TopologyNode before : node.before()) {
-      String label = before.label();
+    for (TopologyNode predecessor : node.predecessors()) {
+      String label = predecessor.label();
       if ((isRunning(label, timed) && !node.label().matches("(late )?to .*"))
           || node.label().startsWith("delete ")
-          || (label.startsWith("count ") && node.before().size() > 1)) {
+          || (label.startsWith("count ") && node.predecessors().size() > 1)) {
         return true;
       }
     }

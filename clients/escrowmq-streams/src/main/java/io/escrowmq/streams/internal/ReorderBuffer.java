@@ -26,7 +26,7 @@ public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
 
   /** Buffers the current event. Returns false if the event is late. */
   public boolean add(KeySlots key, byte[] event) {
-    if (key.processingContext().timeMs() + graceMs < key.watermark()) {
+    if (key.context().timeMs() + graceMs < key.watermark()) {
       return false;
     }
     key.append(EVENTS, event);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number the step's position in creation order
  */
-public record TopologyNode(int number, String label, List<TopologyNode> before) {
+public record TopologyNode(int number, String label, List<TopologyNode> predecessors) {
   /**
    * Compares only the step numbers. The record's default would compare all preceding steps
    * recursively, which is slow.
@@ -29,10 +29,11 @@ public record TopologyNode(int number, String label, List<TopologyNode> before) 
     StringBuilder text = new StringBuilder(application).append('\n');
     for (TopologyNode node : nodes) {
       text.append("  ").append(node.number).append(". ").append(node.label);
-      boolean follows = node.before.size() == 1 && node.before.get(0).number == node.number - 1;
-      if (!node.before.isEmpty() && !follows) {
+      boolean follows =
+          node.predecessors.size() == 1 && node.predecessors.get(0).number == node.number - 1;
+      if (!node.predecessors.isEmpty() && !follows) {
         text.append(
-            node.before.stream()
+            node.predecessors.stream()
                 .map(it -> "" + it.number)
                 .collect(Collectors.joining(" and ", " (of ", ")")));
       }
@@ -45,11 +46,11 @@ public record TopologyNode(int number, String label, List<TopologyNode> before) 
    * Returns a Mermaid diagram. Labels need no escaping, because names of topics and steps cannot
    * contain quotation marks.
    */
-  public static String drawing(List<TopologyNode> nodes) {
+  public static String mermaidDiagram(List<TopologyNode> nodes) {
     StringBuilder text = new StringBuilder("flowchart TD\n");
     for (TopologyNode node : nodes) {
       text.append("  n").append(node.number).append("[\"").append(node.label).append("\"]\n");
-      node.before.forEach(it ->
+      node.predecessors.forEach(it ->
           text.append("  n").append(it.number).append(" --> n").append(node.number).append('\n'));
     }
     return text.toString();

@@ -46,7 +46,7 @@ final class ActiveTask {
 
   TaskState current;
 
-  private final CompiledTopology compiledTopology;
+  private final CompiledTopology topology;
   private final boolean beganEmpty;
   private TaskState beforeBatch;
 
@@ -117,15 +117,15 @@ final class ActiveTask {
    * Creates the task from the metadata row that the broker has stored for it. {@code brokers} lists
    * the task's own broker first.
    */
-  ActiveTask(TaskRow row, CompiledTopology compiledTopology, List<String> brokers) {
+  ActiveTask(TaskRow row, CompiledTopology topology, List<String> brokers) {
     this.row = row;
     this.home = brokers.get(0);
     this.committed = row;
-    this.compiledTopology = compiledTopology;
+    this.topology = topology;
     this.beganEmpty = row.size().rows() == 0;
     current =
         new TaskState(
-            compiledTopology.watermarks().stream()
+            topology.watermarks().stream()
                 .mapToLong(it -> row.progress().watermarks().getOrDefault(it, NO_TIME))
                 .toArray());
     initialWatermarks = current.watermarks.clone();
@@ -136,17 +136,17 @@ final class ActiveTask {
     current.stop = row.stop().orElse(null);
     current.skip = row.skip();
     current.sentResults = row.progress().position(sentResultsName());
-    if (!row.name().isPartition() && compiledTopology.awaitsTopic(row.name().topic())) {
+    if (!row.name().isPartition() && topology.awaitsTopic(row.name().topic())) {
       current.history = WatermarkHistory.of(row.progress());
     }
     beforeBatch = current;
     if (row.name().isPartition()) {
-      compiledTopology.repartitions().forEach(step -> read(step.name(), brokers));
+      topology.repartitions().forEach(step -> read(step.name(), brokers));
     } else {
       read(row.name().topic(), brokers.subList(0, 1));
       sourceQueue().bounds.preloadEnd = storedPreloadEnd();
     }
-    if (row.name().isPartition() && compiledTopology.ordered()) {
+    if (row.name().isPartition() && topology.ordered()) {
       inputs.forEach(
           (step, queues) -> arrivals.add(new ArrivalQueue(step, queues, row.progress())));
     }
@@ -167,7 +167,7 @@ final class ActiveTask {
    * change the order of messages that were already processed.
    */
   private long storedPreloadEnd() {
-    return compiledTopology.isPreloaded(name().topic()) && row.counts().events() == 0
+    return topology.isPreloaded(name().topic()) && row.counts().events() == 0
         ? InputQueue.UNKNOWN
         : row.progress().position(preloadEndName());
   }
@@ -238,7 +238,7 @@ final class ActiveTask {
     storePartition(timers.step().store()).dueUntilMs = watermarksMs[timers.watermark()];
     advance(timers.watermark(), watermarksMs[timers.watermark()]);
     for (String input : timers.step().inputs()) {
-      int index = compiledTopology.watermarks().indexOf(input);
+      int index = topology.watermarks().indexOf(input);
       advance(index, watermarksMs[index]);
     }
   }
@@ -323,7 +323,7 @@ final class ActiveTask {
     Map<String, Long> watermarks = new HashMap<>(row.progress().watermarks());
     for (int i = 0; i < current.watermarks.length; i++) {
       if (current.watermarks[i] != NO_TIME) {
-        watermarks.put(compiledTopology.watermarks().get(i), current.watermarks[i]);
+        watermarks.put(topology.watermarks().get(i), current.watermarks[i]);
       }
     }
     if (current.history != null) {
@@ -349,7 +349,7 @@ final class ActiveTask {
    */
   private long pendingResultsMs() {
     long lowestMs = StateStore.NEVER;
-    for (CompiledTopology.TimerStep step : compiledTopology.timerSteps()) {
+    for (CompiledTopology.TimerStep step : topology.timerSteps()) {
       if (step.delayMs() != CompiledTopology.TimerStep.NO_RESULTS) {
         lowestMs =
             Math.min(

@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ArrivalQueue {
   private final String step;
-  private final List<Lane> lanes = new ArrayList<>();
+  private final List<BrokerQueue> brokerQueues = new ArrayList<>();
   private final PresortedQueue<Entry> waiting =
-      new PresortedQueue<>((one, other) -> one.place.compareTo(other.place));
-  private Place last = Place.FIRST;
+      new PresortedQueue<>((one, other) -> one.sortKey.compareTo(other.sortKey));
+  private SortKey last = SortKey.FIRST;
   private long inMemoryCount;
 
   /** The sort key. {@code offset} orders the events of one sender. */
-  private record Place(long stamp, long sender, long offset) implements Comparable<Place> {
-    static final Place FIRST = new Place(ArrivalPosition.NONE, 0, Long.MAX_VALUE);
+  private record SortKey(long stamp, long sender, long offset) implements Comparable<SortKey> {
+    static final SortKey FIRST = new SortKey(ArrivalPosition.NONE, 0, Long.MAX_VALUE);
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(SortKey other) {
       if (stamp != other.stamp) {
         return Long.compare(stamp, other.stamp);
       }
@@ -42,7 +42,7 @@ final class ArrivalQueue {
   }
 
   /** The step's repartition queue on one broker. */
-  private static final class Lane {
+  private static final class BrokerQueue {
     private final InputQueue queue;
 
     /** The decoded events from the queue's position on, in offset order. */
@@ -50,7 +50,7 @@ final class ArrivalQueue {
 
     private long takenEnd;
 
-    private Lane(InputQueue queue) {
+    private BrokerQueue(InputQueue queue) {
       this.queue = queue;
     }
 
@@ -65,28 +65,28 @@ final class ArrivalQueue {
   /** A waiting event. */
   static final class Entry {
     final RepartitionedEvent event;
-    private final Place place;
+    private final SortKey sortKey;
 
     /** Null for an event that was passed in memory. */
-    private final @Nullable Lane lane;
+    private final @Nullable BrokerQueue input;
 
     private boolean taken;
 
-    private Entry(RepartitionedEvent event, Place place, @Nullable Lane lane) {
+    private Entry(RepartitionedEvent event, SortKey sortKey, @Nullable BrokerQueue input) {
       this.event = event;
-      this.place = place;
-      this.lane = lane;
+      this.sortKey = sortKey;
+      this.input = input;
     }
 
     boolean isInMemory() {
-      return lane == null;
+      return input == null;
     }
   }
 
   /** Creates the queue. The first input is on the task's own broker. */
   ArrivalQueue(String step, List<InputQueue> inputs, TaskRow.Progress progress) {
     this.step = step;
-    inputs.forEach(it -> lanes.add(new Lane(it)));
+    inputs.forEach(it -> brokerQueues.add(new BrokerQueue(it)));
     reset(progress);
   }
 
@@ -96,14 +96,14 @@ final class ArrivalQueue {
     Long stamp = progress.positions().get(nameOf("stamp", 0));
     last =
         stamp == null
-            ? Place.FIRST
-            : new Place(
+            ? SortKey.FIRST
+            : new SortKey(
                 stamp,
                 progress.position(nameOf("sender", 0)),
                 progress.position(nameOf("offset", 0)));
-    for (int i = 0; i < lanes.size(); i++) {
-      lanes.get(i).entries.clear();
-      lanes.get(i).takenEnd = progress.position(nameOf("end", i));
+    for (int i = 0; i < brokerQueues.size(); i++) {
+      brokerQueues.get(i).entries.clear();
+      brokerQueues.get(i).takenEnd = progress.position(nameOf("end", i));
     }
   }
 
@@ -112,23 +112,23 @@ final class ArrivalQueue {
    * the end of the offsets taken.
    */
   void save(Map<String, Long> positions) {
-    if (!last.equals(Place.FIRST)) {
+    if (!last.equals(SortKey.FIRST)) {
       positions.put(nameOf("stamp", 0), last.stamp());
       positions.put(nameOf("sender", 0), last.sender());
       positions.put(nameOf("offset", 0), last.offset());
     }
-    for (int i = 0; i < lanes.size(); i++) {
-      Lane lane = lanes.get(i);
-      if (lane.takenEnd > lane.queue.position()) {
-        positions.put(nameOf("end", i), lane.takenEnd);
+    for (int i = 0; i < brokerQueues.size(); i++) {
+      BrokerQueue input = brokerQueues.get(i);
+      if (input.takenEnd > input.queue.position()) {
+        positions.put(nameOf("end", i), input.takenEnd);
       } else {
         positions.remove(nameOf("end", i));
       }
     }
   }
 
-  private String nameOf(String field, int lane) {
-    return TaskRow.input("(" + field + ")" + step, lanes.get(lane).queue.source.broker());
+  private String nameOf(String field, int input) {
+    return TaskRow.input("(" + field + ")" + step, brokerQueues.get(input).queue.source.broker());
   }
 
   /**
@@ -136,28 +136,28 @@ final class ArrivalQueue {
    * queue.
    */
   void addFetched() {
-    for (Lane lane : lanes) {
-      ReadEvents.Event message = lane.queue.peek(lane.entries.size());
+    for (BrokerQueue input : brokerQueues) {
+      ReadEvents.Event message = input.queue.peek(input.entries.size());
       while (message != null) {
         add(
-            lane,
+            input,
             RepartitionedEvent.of(message, ArrivalPosition.NONE),
-            lane.queue.position() + lane.entries.size());
-        message = lane.queue.peek(lane.entries.size());
+            input.queue.position() + input.entries.size());
+        message = input.queue.peek(input.entries.size());
       }
-      lane.skipTaken();
+      input.skipTaken();
     }
   }
 
-  private void add(Lane lane, RepartitionedEvent event, long offset) {
-    Place place = new Place(event.arrival().stamp(), event.arrival().sender(), offset);
+  private void add(BrokerQueue input, RepartitionedEvent event, long offset) {
+    SortKey sortKey = new SortKey(event.arrival().stamp(), event.arrival().sender(), offset);
     // An event is overdue if an event with the same or a higher sort key has already been
     // processed, or if it has no stamp. Overdue events are processed first, in offset order.
-    boolean overdue = place.compareTo(last) <= 0;
+    boolean overdue = sortKey.compareTo(last) <= 0;
     Entry entry =
-        new Entry(event, overdue ? new Place(ArrivalPosition.NONE, 0, offset) : place, lane);
-    entry.taken = overdue && offset < lane.takenEnd;
-    lane.entries.add(entry);
+        new Entry(event, overdue ? new SortKey(ArrivalPosition.NONE, 0, offset) : sortKey, input);
+    entry.taken = overdue && offset < input.takenEnd;
+    input.entries.add(entry);
     if (!entry.taken) {
       waiting.add(entry);
     }
@@ -167,7 +167,7 @@ final class ArrivalQueue {
     waiting.add(
         new Entry(
             event,
-            new Place(event.arrival().stamp(), event.arrival().sender(), inMemoryCount++),
+            new SortKey(event.arrival().stamp(), event.arrival().sender(), inMemoryCount++),
             null));
   }
 
@@ -181,7 +181,7 @@ final class ArrivalQueue {
    * waiting.
    */
   long nextStamp() {
-    return waiting.isEmpty() ? ArrivalPosition.UNLIMITED : waiting.element().place.stamp();
+    return waiting.isEmpty() ? ArrivalPosition.UNLIMITED : waiting.element().sortKey.stamp();
   }
 
   /** Returns the stamp of the last event taken from a repartition queue. */
@@ -202,12 +202,12 @@ final class ArrivalQueue {
   }
 
   void taken(Entry entry) {
-    Lane lane = entry.lane;
-    if (lane != null) {
-      last = entry.place.compareTo(last) > 0 ? entry.place : last;
-      lane.takenEnd = Math.max(lane.takenEnd, entry.place.offset() + 1);
+    BrokerQueue input = entry.input;
+    if (input != null) {
+      last = entry.sortKey.compareTo(last) > 0 ? entry.sortKey : last;
+      input.takenEnd = Math.max(input.takenEnd, entry.sortKey.offset() + 1);
       entry.taken = true;
-      lane.skipTaken();
+      input.skipTaken();
     }
   }
 }

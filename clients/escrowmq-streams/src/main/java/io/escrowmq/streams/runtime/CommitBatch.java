@@ -91,7 +91,7 @@ final class CommitBatch {
   }
 
   int watermarkOf(String step) {
-    return runnerContext.compiledTopology().watermarks().indexOf(step);
+    return runnerContext.topology().watermarks().indexOf(step);
   }
 
   /** Sends an event to its partition. Returns true if the event is passed in memory. */
@@ -108,7 +108,7 @@ final class CommitBatch {
             partition,
             "",
             event.timeMs(),
-            event.body(repartitionRouter.step(step), runnerContext.compiledTopology().ordered())));
+            event.body(repartitionRouter.step(step), runnerContext.topology().ordered())));
     repartitionRouter.ownInput(step, partition).ifPresent(it -> it.writtenIn(number));
     return false;
   }
@@ -143,11 +143,11 @@ final class CommitBatch {
   @Nullable Failure attempt(Supplier<ProcessingContext> fresh, Consumer<ProcessingContext> steps) {
     Failure failure = null;
     for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
-      ProcessingContext processingContext = fresh.get();
+      ProcessingContext context = fresh.get();
       try {
-        steps.accept(processingContext);
+        steps.accept(context);
         checkEvent();
-        keep(processingContext);
+        keep(context);
         return null;
       } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
         // Catch anything that the application's functions throw, including checked exceptions from
@@ -155,7 +155,7 @@ final class CommitBatch {
         state.undoEvent();
         outputBuffer.undoEvent();
         currentEventOutputs.clear();
-        failure = new Failure(processingContext.step(), e);
+        failure = new Failure(context.step(), e);
       }
     }
     return failure;
@@ -210,8 +210,8 @@ final class CommitBatch {
     }
   }
 
-  private void keep(ProcessingContext processingContext) {
-    processingContext.done();
+  private void keep(ProcessingContext context) {
+    context.done();
     state.keepEvent();
     outputBuffer.keepEvent();
     for (int i = 0; i < currentEventOutputs.size(); i++) {

@@ -36,7 +36,7 @@ final class CommitBatchBuilder {
 
   CommitBatchBuilder(TaskRunner.RunnerContext runnerContext) {
     this.runnerContext = runnerContext;
-    CompiledTopology topology = runnerContext.compiledTopology();
+    CompiledTopology topology = runnerContext.topology();
     this.sourceMerger = new SourceMerger(runnerContext);
     this.watermarks = new WatermarkTracker(topology, runnerContext.settings().time());
     this.partitionMerger =
@@ -48,7 +48,7 @@ final class CommitBatchBuilder {
   }
 
   void assign(Collection<ActiveTask> tasks) {
-    assigned = AssignedTasks.of(tasks, runnerContext.compiledTopology());
+    assigned = AssignedTasks.of(tasks, runnerContext.topology());
     sourceMerger.assign(assigned.sources());
     progressPublisher.clear();
     watermarks.clear();
@@ -70,10 +70,10 @@ final class CommitBatchBuilder {
    * Records the newest fetch response of each broker. The list is empty until every broker has
    * responded.
    */
-  void onResponses(List<UpstreamWatermarks> responses) {
+  void onResponses(List<BrokerProgress> responses) {
     watermarks.onResponses(responses);
     sourceMerger
-        .window()
+        .throttle()
         .processedBefore(
             responses.stream()
                 .mapToLong(it -> it.lowestFrontier(TaskRow.SOURCE))
@@ -110,7 +110,7 @@ final class CommitBatchBuilder {
   /** Returns the stores whose next timers must be loaded. */
   List<StorePartition> storesNeedingTimers() {
     List<StorePartition> parts = new ArrayList<>(0);
-    for (CompiledTopology.Step step : runnerContext.compiledTopology().steps()) {
+    for (CompiledTopology.Step step : runnerContext.topology().steps()) {
       if (step instanceof CompiledTopology.TimerStep timerStep) {
         assigned.partitions().stream()
             .map(it -> it.storePartition(timerStep.store()))
@@ -134,8 +134,8 @@ final class CommitBatchBuilder {
    *     that broker
    */
   Optional<Commit> next(
-      UpstreamWatermarks newest, Supplier<UpstreamWatermarks> refill, long committedBatch) {
-    UpstreamWatermarks home = newest;
+      BrokerProgress newest, Supplier<BrokerProgress> refill, long committedBatch) {
+    BrokerProgress home = newest;
     while (true) {
       stateCache.shrink(assigned, committedBatch);
       CommitBatch commitBatch =
@@ -163,7 +163,7 @@ final class CommitBatchBuilder {
   private void undo(CommitBatch commitBatch) {
     commitBatch.state.undoBatch();
     watermarks.clear();
-    sourceMerger.window().undo(commitBatch.number);
+    sourceMerger.throttle().undo(commitBatch.number);
     stateCache.clearRequests();
     assigned.tasks().forEach(ActiveTask::undoBatch);
     Stream.concat(assigned.sources().stream(), assigned.queues().stream())
@@ -171,8 +171,8 @@ final class CommitBatchBuilder {
   }
 
   private Optional<Commit> run(
-      CommitBatch commitBatch, UpstreamWatermarks first, Supplier<UpstreamWatermarks> refill) {
-    UpstreamWatermarks home = first;
+      CommitBatch commitBatch, BrokerProgress first, Supplier<BrokerProgress> refill) {
+    BrokerProgress home = first;
     long beganMs = runnerContext.steadyMs().getAsLong();
     sourcesPaused = repartitionRouter.plan(!commitBatch.single && keepsOrderInMemory(home));
     boolean more = true;
@@ -212,7 +212,7 @@ final class CommitBatchBuilder {
    * depends on the order of events, this requires that this task runner owns all tasks; otherwise
    * an earlier event could still come from another runner.
    */
-  private boolean keepsOrderInMemory(UpstreamWatermarks home) {
+  private boolean keepsOrderInMemory(BrokerProgress home) {
     return partitionMerger == null
         || (runnerContext.brokers().size() == 1
             && home.ownsAll()
@@ -220,7 +220,7 @@ final class CommitBatchBuilder {
   }
 
   /** Runs some events through all steps. Returns the number of events and timers taken. */
-  private int round(CommitBatch commitBatch, UpstreamWatermarks home) {
+  private int round(CommitBatch commitBatch, BrokerProgress home) {
     // Due timers take priority because they delete state, which would grow without bound if they
     // fell behind the events.
     boolean timersFirst =
@@ -245,7 +245,7 @@ final class CommitBatchBuilder {
         sourceMerger.run(sources, home, events - taken, sourcesPaused, trimHistories(commitBatch));
     int maxTimers = Math.max((batchSizer.events() + 1) / 2, batchSizer.events() - taken);
     if (partitionMerger == null) {
-      runnerContext.compiledTopology().repartitions().forEach(partitions::run);
+      runnerContext.topology().repartitions().forEach(partitions::run);
       return taken;
     }
     if (!repartitionRouter.isAllDirect()) {
@@ -264,7 +264,7 @@ final class CommitBatchBuilder {
     long processedBefore =
         partitionMerger != null && repartitionRouter.isAllDirect()
             ? partitionMerger.nextTimer(assigned.partitions())
-            : sourceMerger.window().processedBefore();
+            : sourceMerger.throttle().processedBefore();
     // Even if the histories are full, input messages up to processedBefore may be processed. The
     // partitions need those messages to advance, and only their progress makes room in the
     // histories.

@@ -47,7 +47,7 @@ public record CompiledTopology(
   /** Receives values, and records their effects in the current processing context. */
   @FunctionalInterface
   public interface Sink<V> {
-    void accept(V value, ProcessingContext processingContext);
+    void accept(V value, ProcessingContext context);
   }
 
   /**

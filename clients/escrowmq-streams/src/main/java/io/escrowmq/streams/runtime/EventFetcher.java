@@ -44,7 +44,7 @@ final class EventFetcher {
   private List<InputQueue> inputQueues = List.of();
   private Set<TaskName> own = Set.of();
   private @Nullable InFlightFetch inFlight;
-  private @Nullable UpstreamWatermarks newest;
+  private @Nullable BrokerProgress newest;
   private long revision;
   private long pausedUntilMs;
   private String lastError = "";
@@ -96,7 +96,7 @@ final class EventFetcher {
     return inputQueues;
   }
 
-  @Nullable UpstreamWatermarks newest() {
+  @Nullable BrokerProgress newest() {
     return newest;
   }
 
@@ -142,10 +142,10 @@ final class EventFetcher {
     }
     lastError = "";
     revision = answer.revision();
-    UpstreamWatermarks upstreamWatermarks = new UpstreamWatermarks(answer, own, runnerContext);
-    newest = upstreamWatermarks;
+    BrokerProgress progress = new BrokerProgress(answer, own, runnerContext);
+    newest = progress;
     for (int i = 0; i < inputQueues.size(); i++) {
-      inputQueues.get(i).add(answer.pages().get(i), upstreamWatermarks, done.committedBatch());
+      inputQueues.get(i).add(answer.pages().get(i), progress, done.committedBatch());
       inputQueues.get(i).source.activeTask().countLag();
     }
     return true;
@@ -160,7 +160,7 @@ final class EventFetcher {
   void fetch(int urgentWaitMs, boolean waiting, long committedBatch) {
     int waitMs = newest == null ? 0 : waiting || needsOwnEnd() ? urgentWaitMs : MAX_WAIT_MS;
     if ((inFlight == null || isOutdated(inFlight, waitMs))
-        && (isHome() || !inputQueues.isEmpty() || runnerContext.compiledTopology().ordered())
+        && (isHome() || !inputQueues.isEmpty() || runnerContext.topology().ordered())
         && runnerContext.steadyMs().getAsLong() >= pausedUntilMs) {
       send(waitMs, waiting, committedBatch);
     }
@@ -177,7 +177,7 @@ final class EventFetcher {
    * topology wait for it, so such a poll is replaced at once.
    */
   private boolean hasNewReports(InFlightFetch earlier) {
-    return runnerContext.compiledTopology().ordered()
+    return runnerContext.topology().ordered()
         && !earlier.answer().isDone()
         && earlier.waitMs() >= WAIT_WHILE_FULL_MS
         && !earlier.reports().equals(options.get().reports());
@@ -233,7 +233,7 @@ final class EventFetcher {
     }
     ReadEvents.Options reported = options.get();
     int frontierAgeMs =
-        !runnerContext.compiledTopology().ordered()
+        !runnerContext.topology().ordered()
             ? ReadEvents.Options.NO_FRONTIER
             : waiting ? 0 : IDLE_FRONTIER_AGE_MS;
     ReadEvents request =
@@ -242,10 +242,10 @@ final class EventFetcher {
             runnerContext.layout().id(),
             waitMs,
             revision,
-            runnerContext.compiledTopology().ordered(),
+            runnerContext.topology().ordered(),
             cursors,
             new ReadEvents.Options(
-                runnerContext.compiledTopology().inputsWithProperties(),
+                runnerContext.topology().inputsWithProperties(),
                 frontierAgeMs,
                 reported.reports(),
                 reported.stall(),

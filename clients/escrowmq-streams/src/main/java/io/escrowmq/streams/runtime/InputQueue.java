@@ -94,7 +94,7 @@ final class InputQueue {
     /** True if the messages that follow the buffered events are missing from the queue. */
     boolean gap;
 
-    private @Nullable UpstreamWatermarks newest;
+    private @Nullable BrokerProgress newest;
     private final ReachedResponse fetched = new ReachedResponse();
   }
 
@@ -159,7 +159,7 @@ final class InputQueue {
    * senders' progress in a response applies only after all events that they had written by then are
    * buffered.
    */
-  @Nullable UpstreamWatermarks fetchedResponse() {
+  @Nullable BrokerProgress fetchedResponse() {
     return bounds.fetched.at(events.end(), bounds.newest, bounds.end);
   }
 
@@ -205,7 +205,7 @@ final class InputQueue {
   /**
    * Whether this queue must be fetched even if its buffer is full. That applies to a repartition
    * queue whose buffered events wait for an earlier event, because the earlier event may be
-   * anywhere further on in the queue. {@link SourceMerger.HandOverWindow} limits the length of such
+   * anywhere further on in the queue. {@link SourceMerger.SourceThrottle} limits the length of such
    * a queue.
    */
   private boolean mustFetchAll() {
@@ -230,7 +230,7 @@ final class InputQueue {
    *
    * @param committedBatch the last batch that was committed when the request was sent
    */
-  void add(ReadEvents.Page page, UpstreamWatermarks upstreamWatermarks, long committedBatch) {
+  void add(ReadEvents.Page page, BrokerProgress progress, long committedBatch) {
     events.add(page);
     long next = events.end();
     bounds.first = page.first();
@@ -239,7 +239,7 @@ final class InputQueue {
       bounds.preloadEnd = page.end();
     }
     bounds.gap = next < page.first() || next > page.end();
-    bounds.newest = upstreamWatermarks;
+    bounds.newest = progress;
     if (page.events().count() > 0) {
       bounds.lastStamp = ArrivalPosition.stampOf(page.events().get(page.events().count() - 1));
     }
@@ -306,8 +306,8 @@ final class InputQueue {
    * that a response reports applies only from then on. Not thread-safe.
    */
   private static final class ReachedResponse {
-    private @Nullable UpstreamWatermarks reached;
-    private @Nullable UpstreamWatermarks next;
+    private @Nullable BrokerProgress reached;
+    private @Nullable BrokerProgress next;
     private long nextEnd;
 
     /**
@@ -315,8 +315,7 @@ final class InputQueue {
      * none. Under load, the newest end offset is always ahead of the reader. One older response is
      * therefore remembered until the reader reaches its end offset.
      */
-    @Nullable UpstreamWatermarks at(
-        long position, @Nullable UpstreamWatermarks newest, long newestEnd) {
+    @Nullable BrokerProgress at(long position, @Nullable BrokerProgress newest, long newestEnd) {
       if (newest != null && position >= newestEnd) {
         reached = newest;
         next = null;

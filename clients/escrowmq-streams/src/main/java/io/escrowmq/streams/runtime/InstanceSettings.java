@@ -68,7 +68,7 @@ public record InstanceSettings(
   /** The handling of an event that fails on every attempt. */
   public enum PoisonPolicy {
     PARK,
-    LETTER,
+    DEAD_LETTER,
     SKIP
   }
 }

@@ -135,7 +135,7 @@ record PartitionEventProcessor(
                   new ProcessingContext(
                           commitBatch, task, event.origin(), event.timeMs(), arrival, step.name())
                       .withKey(event.key(), timeline),
-              processingContext -> step.sink().accept(event.value(step), processingContext));
+              context -> step.sink().accept(event.value(step), context));
     }
     boolean taken =
         !task.isParked()

@@ -42,7 +42,7 @@ final class PartitionMerger {
   }
 
   /** Whether the topics of all joined tables exist on a broker. */
-  boolean hasAllTables(UpstreamWatermarks response) {
+  boolean hasAllTables(BrokerProgress response) {
     return IntStream.range(0, graph.steps.size())
         .allMatch(it -> graph.joinedTopics(it).stream().allMatch(response::hasTopic));
   }
@@ -320,7 +320,7 @@ final class PartitionMerger {
     List<String> missing = new ArrayList<>(graph.joinedTopics(index));
     long frontier = ArrivalPosition.UNLIMITED;
     for (InputQueue queue : task.inputsOf(step.name())) {
-      UpstreamWatermarks response = queue.fetchedResponse();
+      BrokerProgress response = queue.fetchedResponse();
       if (response == null) {
         return ArrivalPosition.NONE;
       }
@@ -365,7 +365,7 @@ final class PartitionMerger {
       frontiers.put(ArrivalPosition.frontierName(name), frontier);
       if (withFired && !timers.isEmpty()) {
         frontiers.put(
-            UpstreamWatermarks.firedName(name), timeline.at(frontier)[timers.get(0).watermark()]);
+            BrokerProgress.firedName(name), timeline.at(frontier)[timers.get(0).watermark()]);
       }
     }
     return frontiers;

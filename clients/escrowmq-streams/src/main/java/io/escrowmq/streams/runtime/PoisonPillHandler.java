@@ -48,7 +48,7 @@ final class PoisonPillHandler {
       task.current.skip = "";
     } else if (settings.poisonPolicy() != InstanceSettings.PoisonPolicy.SKIP) {
       Optional<Commit.Letter> kept =
-          settings.poisonPolicy() == InstanceSettings.PoisonPolicy.LETTER
+          settings.poisonPolicy() == InstanceSettings.PoisonPolicy.DEAD_LETTER
               ? letter.apply(describe(failure.cause()))
               : Optional.empty();
       if (kept.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.escrowmq.streams.runtime;
 
-import io.escrowmq.streams.runtime.UpstreamWatermarks.SourceProgress;
+import io.escrowmq.streams.runtime.BrokerProgress.SourceProgress;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ final class ProgressMonitor {
 
   ProgressMonitor(TaskRunner.RunnerContext runnerContext) {
     this.runnerContext = runnerContext;
-    this.timed = runnerContext.compiledTopology().isTimed();
+    this.timed = runnerContext.topology().isTimed();
   }
 
   /** Returns the reason why the watermark does not advance, or an empty string. */
@@ -54,8 +54,8 @@ final class ProgressMonitor {
    */
   void check(
       Collection<ActiveTask> tasks,
-      Supplier<Map<String, UpstreamWatermarks>> responses,
-      UpstreamWatermarks home) {
+      Supplier<Map<String, BrokerProgress>> responses,
+      BrokerProgress home) {
     long nowMs = runnerContext.steadyMs().getAsLong();
     if (!timed || nowMs - checkedMs < CHECK_INTERVAL_MS) {
       return;
@@ -104,7 +104,7 @@ final class ProgressMonitor {
     return now;
   }
 
-  private Optional<String> wrongClock(UpstreamWatermarks home) {
+  private Optional<String> wrongClock(BrokerProgress home) {
     return home.nowMs() == home.trustedNowMs()
         ? Optional.empty()
         : Optional.of(
@@ -116,12 +116,12 @@ final class ProgressMonitor {
                     Instant.ofEpochMilli(home.nowMs())));
   }
 
-  private Optional<String> stoppedWriter(UpstreamWatermarks home) {
+  private Optional<String> stoppedWriter(BrokerProgress home) {
     return home.writers().stream()
         .filter(it ->
             !it.application().isEmpty()
                 && it.watermarkMs() < home.nowMs()
-                && runnerContext.compiledTopology().awaitsTopic(it.topic()))
+                && runnerContext.topology().awaitsTopic(it.topic()))
         .findFirst()
         .map(it ->
             "the watermark waits for application %s, which writes topic %s and has yet to send older results. Start or resume that application, or reset it if it is obsolete"
@@ -131,7 +131,7 @@ final class ProgressMonitor {
   /**
    * Finds a queue that keeps receiving events whose times are far behind those of another queue.
    */
-  private Optional<String> slowQueue(UpstreamWatermarks home, Collection<UpstreamWatermarks> all) {
+  private Optional<String> slowQueue(BrokerProgress home, Collection<BrokerProgress> all) {
     Optional<SourceProgress> fastest =
         all.stream()
             .flatMap(it -> it.sources().stream())
@@ -166,7 +166,7 @@ final class ProgressMonitor {
     Map<String, Long> reachedMs = source.history().get().checkpoint().watermarksMs();
     return Math.max(
         source.watermarkMs(),
-        runnerContext.compiledTopology().repartitions().stream()
+        runnerContext.topology().repartitions().stream()
             .filter(it -> it.timed() && it.readsTopic(source.name().topic()))
             .mapToLong(it -> reachedMs.getOrDefault(it.name(), ActiveTask.NO_TIME))
             .min()
@@ -177,7 +177,7 @@ final class ProgressMonitor {
    * Whether a queue can hold the watermark back. By default, every queue can. With one watermark
    * per topic, only the topic's queue with the newest event time can.
    */
-  private boolean limitsWatermark(SourceProgress source, Collection<UpstreamWatermarks> all) {
+  private boolean limitsWatermark(SourceProgress source, Collection<BrokerProgress> all) {
     return !runnerContext.settings().time().perTopic()
         || all.stream()
             .flatMap(it -> it.sources().stream())
@@ -187,6 +187,6 @@ final class ProgressMonitor {
 
   private boolean hasAwaitedWatermark(SourceProgress source) {
     return source.watermarkMs() != ActiveTask.NO_TIME
-        && runnerContext.compiledTopology().awaitsTopic(source.name().topic());
+        && runnerContext.topology().awaitsTopic(source.name().topic());
   }
 }

@@ -38,10 +38,10 @@ final class RepartitionRouter {
   private final boolean ordered;
   private boolean allDirect;
 
-  RepartitionRouter(CompiledTopology compiledTopology, int partitionCount) {
+  RepartitionRouter(CompiledTopology topology, int partitionCount) {
     partitions = new ActiveTask[partitionCount];
-    ordered = compiledTopology.ordered();
-    for (CompiledTopology.Repartition step : compiledTopology.repartitions()) {
+    ordered = topology.ordered();
+    for (CompiledTopology.Repartition step : topology.repartitions()) {
       steps.put(step.name(), step);
       direct.put(step.name(), new boolean[partitionCount]);
     }
@@ -106,7 +106,7 @@ final class RepartitionRouter {
       behind |= plan(step.getKey(), step.getValue(), allowed);
     }
     if (ordered && !allDirect) {
-      direct.values().forEach(ways -> Arrays.fill(ways, false));
+      direct.values().forEach(directByPartition -> Arrays.fill(directByPartition, false));
     }
     return pausesFor(behind);
   }
@@ -125,14 +125,14 @@ final class RepartitionRouter {
     return pausedBatches > 0;
   }
 
-  private boolean plan(String step, boolean[] ways, boolean allowed) {
+  private boolean plan(String step, boolean[] directByPartition, boolean allowed) {
     boolean behind = false;
-    for (int i = 0; i < ways.length; i++) {
+    for (int i = 0; i < directByPartition.length; i++) {
       ActiveTask task = partitions[i];
       boolean possible = allowed && task != null && !task.isParked();
-      ways[i] = possible && hasCaughtUp(requireNonNull(task).inputsOf(step).get(0));
-      allDirect &= ways[i];
-      behind |= possible && !ways[i];
+      directByPartition[i] = possible && hasCaughtUp(requireNonNull(task).inputsOf(step).get(0));
+      allDirect &= directByPartition[i];
+      behind |= possible && !directByPartition[i];
     }
     return behind;
   }

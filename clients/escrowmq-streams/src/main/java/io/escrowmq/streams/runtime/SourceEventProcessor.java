@@ -56,7 +56,7 @@ record SourceEventProcessor(
             () ->
                 new ProcessingContext(commitBatch, task, origin, arrivedMs, arrival, topic)
                     .withMessage(event),
-            processingContext -> pass(inputQueue, event, processingContext));
+            context -> pass(inputQueue, event, context));
     if (failure == null) {
       return task.current.sentResults == 0;
     }
@@ -78,7 +78,7 @@ record SourceEventProcessor(
 
   private void pass(InputQueue queue, ReadEvents.Event event, ProcessingContext context) {
     String route = event.route().isEmpty() ? queue.source.name() : event.route();
-    CompiledTopology.Source source = runnerContext.compiledTopology().sources().get(route);
+    CompiledTopology.Source source = runnerContext.topology().sources().get(route);
     if (source == null) {
       routeResent(route, bodyOf(event), context);
       return;
@@ -113,7 +113,7 @@ record SourceEventProcessor(
   }
 
   /** Routes a resent dead letter of a partition back to its step. */
-  private void routeResent(String route, byte[] body, ProcessingContext processingContext) {
+  private void routeResent(String route, byte[] body, ProcessingContext context) {
     String[] parts = route.split(":", -1);
     if (parts.length != 3) {
       throw new IllegalArgumentException(
@@ -121,12 +121,11 @@ record SourceEventProcessor(
     }
     long timeMs = Long.parseLong(parts[1]);
     StateKey key = new StateKey(Base64.getUrlDecoder().decode(parts[2]));
-    CompiledTopology.Sink<byte[]> target =
-        runnerContext.compiledTopology().resendTargets().get(parts[0]);
+    CompiledTopology.Sink<byte[]> target = runnerContext.topology().resendTargets().get(parts[0]);
     if (target != null) {
-      processingContext.withKey(key, null).at(timeMs, body, target);
+      context.withKey(key, null).at(timeMs, body, target);
     } else {
-      processingContext.repartition(repartitionRouter.step(parts[0]).name(), key, timeMs, body);
+      context.repartition(repartitionRouter.step(parts[0]).name(), key, timeMs, body);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * thread-safe.
  */
 final class SourceMerger {
-  private final HandOverWindow window = new HandOverWindow();
+  private final SourceThrottle throttle = new SourceThrottle();
   private final TaskRunner.RunnerContext runnerContext;
   private final boolean ordered;
   private List<InputQueue> sources = List.of();
@@ -20,13 +20,13 @@ final class SourceMerger {
   private int left;
 
   SourceMerger(TaskRunner.RunnerContext runnerContext) {
-    CompiledTopology topology = runnerContext.compiledTopology();
+    CompiledTopology topology = runnerContext.topology();
     this.runnerContext = runnerContext;
     this.ordered = topology.ordered();
   }
 
   void assign(List<InputQueue> queues) {
-    List<String> inputs = runnerContext.compiledTopology().plan().inputs();
+    List<String> inputs = runnerContext.topology().plan().inputs();
     sources = queues;
     senders =
         queues.stream()
@@ -35,11 +35,11 @@ final class SourceMerger {
                 ArrivalPosition.ofQueue(
                     inputs.indexOf(it.topic()), runnerContext.home(), it.number()))
             .toArray();
-    window.clear();
+    throttle.clear();
   }
 
-  HandOverWindow window() {
-    return window;
+  SourceThrottle throttle() {
+    return throttle;
   }
 
   /**
@@ -59,7 +59,7 @@ final class SourceMerger {
    */
   int run(
       SourceEventProcessor processor,
-      UpstreamWatermarks home,
+      BrokerProgress home,
       int maxEvents,
       boolean paused,
       long limit) {
@@ -74,7 +74,7 @@ final class SourceMerger {
       stamp = nextStamp();
     }
     if (ordered) {
-      window.add(
+      throttle.add(
           batch.number,
           lastStamp,
           batch.repartitionRouter.isAllDirect() ? 0 : batch.outputBuffer.bytes() - bytesBefore);
@@ -88,7 +88,7 @@ final class SourceMerger {
     sources.forEach(it -> it.blocked = waits && it.peek(0) != null);
   }
 
-  private long maxStamp(CommitBatch batch, UpstreamWatermarks home, boolean paused) {
+  private long maxStamp(CommitBatch batch, BrokerProgress home, boolean paused) {
     if (!ordered) {
       return paused ? ArrivalPosition.NONE : ArrivalPosition.UNLIMITED;
     }
@@ -98,7 +98,7 @@ final class SourceMerger {
     // Even while reading is paused, the remaining messages with the last processed stamp are taken.
     // Partitions process a stamp only when they have all its events, so the repartition queues
     // could not drain otherwise.
-    return Math.min(window.maxStamp(), paused ? lastStamp : ArrivalPosition.UNLIMITED);
+    return Math.min(throttle.maxStamp(), paused ? lastStamp : ArrivalPosition.UNLIMITED);
   }
 
   private static boolean canProceed(InputQueue queue) {
@@ -138,8 +138,7 @@ final class SourceMerger {
     // round must therefore take all messages with its last stamp, even if that exceeds its event
     // limit.
     boolean whole =
-        processor.repartitionRouter().isAllDirect()
-            && !runnerContext.compiledTopology().commutative();
+        processor.repartitionRouter().isAllDirect() && !runnerContext.topology().commutative();
     while (canProceed(queue) && queue.frontier() <= arrival.stamp()) {
       if (left <= 0 && !whole) {
         return false;
@@ -159,7 +158,7 @@ final class SourceMerger {
    * partitions sort the waiting events on the heap, so this limit bounds their memory. Not
    * thread-safe.
    */
-  static final class HandOverWindow {
+  static final class SourceThrottle {
     private static final long MAX_BYTES = 8 << 20;
 
     /**

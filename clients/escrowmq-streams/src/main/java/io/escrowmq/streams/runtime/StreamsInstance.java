@@ -49,7 +49,7 @@ public final class StreamsInstance {
   private final LongSupplier steadyMs;
   private final Map<String, StreamRequests> brokers = new ConcurrentSkipListMap<>();
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
-  private volatile CompiledTopology compiledTopology;
+  private volatile CompiledTopology topology;
   private volatile @Nullable Layout layout;
 
   /**
@@ -114,7 +114,7 @@ public final class StreamsInstance {
       return busySinceMs < taskRunner.runnerContext().steadyMs().getAsLong() - MAX_STEP_MS;
     }
 
-    private String trouble() {
+    private String lastError() {
       return hangs()
           ? "a function has not returned for five minutes, so the tasks on "
               + broker()
@@ -133,11 +133,11 @@ public final class StreamsInstance {
    * broker name, and may block.
    */
   public StreamsInstance(
-      CompiledTopology compiledTopology,
+      CompiledTopology topology,
       InstanceSettings settings,
       Supplier<List<StreamRequests>> brokerDiscovery,
       LongSupplier steadyMs) {
-    this.compiledTopology = compiledTopology;
+    this.topology = topology;
     this.settings = settings;
     this.brokerDiscovery = brokerDiscovery;
     this.steadyMs = steadyMs;
@@ -172,7 +172,7 @@ public final class StreamsInstance {
         added.add(
             new Worker(wake ->
                 new TaskRunner.RunnerContext(
-                    compiledTopology,
+                    topology,
                     settings,
                     agreed,
                     name,
@@ -187,14 +187,13 @@ public final class StreamsInstance {
 
   /** Reads what a broker stores about the application, without changing it. */
   private Open.Answer lookUp(StreamRequests broker) {
-    return ResponseFutures.await(
-        broker.open(new Open(compiledTopology.application(), Optional.empty())));
+    return ResponseFutures.await(broker.open(new Open(topology.application(), Optional.empty())));
   }
 
   private ResourceShare newShare() {
     ResourcePool pool = settings.pool();
     return pool != null
-        ? pool.join(compiledTopology.application())
+        ? pool.join(topology.application())
         : usedBytes -> settings.memoryBytes() / brokers.size();
   }
 
@@ -222,8 +221,8 @@ public final class StreamsInstance {
     }
     Open request =
         new Open(
-            compiledTopology.application(),
-            Optional.of(new Open.Definition(requireNonNull(layout), compiledTopology.plan())));
+            topology.application(),
+            Optional.of(new Open.Definition(requireNonNull(layout), topology.plan())));
     brokers.values().forEach(it -> ResponseFutures.await(it.open(request)));
     return true;
   }
@@ -239,8 +238,8 @@ public final class StreamsInstance {
     if (contacted.isEmpty()) {
       throw new IllegalStateException("no broker is registered with the name servers yet");
     }
-    compiledTopology =
-        compiledTopology
+    topology =
+        topology
             .adapt()
             .apply(
                 contacted.values().stream()
@@ -262,7 +261,7 @@ public final class StreamsInstance {
             "no name server knows broker "
                 + home
                 + ", which stores state of application "
-                + compiledTopology.application());
+                + topology.application());
       }
       // Query again, because another instance may have completed the layout since this broker was
       // last queried.
@@ -293,16 +292,16 @@ public final class StreamsInstance {
   private Layout define(ContactedBroker broker, Layout proposed) {
     Open request =
         new Open(
-            compiledTopology.application(),
+            topology.application(),
             Optional.of(
                 new Open.Definition(
                     proposed,
-                    compiledTopology.plan(),
+                    topology.plan(),
                     startsMs(broker, proposed),
                     settings.deletesRemovedState())));
     Open.Answer answer = ResponseFutures.await(broker.requests().open(request));
     if (settings.deletesRemovedState()
-        && answer.steps().current().equals(compiledTopology.plan().steps())
+        && answer.steps().current().equals(topology.plan().steps())
         && !answer.steps().retired().stream().allMatch(Plan.Step::handsOver)) {
       throw new StreamRejectedException(
           "broker " + answer.broker() + " is too old to delete the state of removed steps",
@@ -327,8 +326,8 @@ public final class StreamsInstance {
           "broker " + answer.broker() + " is too old to start an application from a given time",
           "Upgrade the server.");
     }
-    return compiledTopology.sources().keySet().stream()
-        .filter(it -> !requireNonNull(compiledTopology.sources().get(it)).fromOldest())
+    return topology.sources().keySet().stream()
+        .filter(it -> !requireNonNull(topology.sources().get(it)).fromOldest())
         .collect(Collectors.toMap(it -> it, it -> startMs.orElse(Open.Definition.OLDEST_LOCAL)));
   }
 
@@ -336,10 +335,10 @@ public final class StreamsInstance {
     return new StreamRejectedException(
         ("broker %s does not have the state of application %s that the other brokers expect"
                 + " it to have")
-            .formatted(broker, compiledTopology.application()),
+            .formatted(broker, topology.application()),
         "Restore the broker's store, or reset the application on all brokers: ./mq streams"
             + " reset "
-            + compiledTopology.application());
+            + topology.application());
   }
 
   public List<Worker> workers() {
@@ -351,8 +350,8 @@ public final class StreamsInstance {
   }
 
   /** Returns the reason why a task runner is not making progress, if there is one. */
-  public Optional<String> trouble() {
-    return workers.stream().map(Worker::trouble).filter(it -> !it.isEmpty()).findFirst();
+  public Optional<String> lastError() {
+    return workers.stream().map(Worker::lastError).filter(it -> !it.isEmpty()).findFirst();
   }
 
   /**
@@ -372,6 +371,6 @@ public final class StreamsInstance {
     if (known == null) {
       throw new IllegalStateException("this instance has not reached all brokers yet");
     }
-    return new StateQueries(compiledTopology.application(), known, brokers);
+    return new StateQueries(topology.application(), known, brokers);
   }
 }

@@ -74,7 +74,7 @@ final class TaskRunner {
    * @param wake notifies the runner's thread that a response has arrived
    */
   record RunnerContext(
-      CompiledTopology compiledTopology,
+      CompiledTopology topology,
       InstanceSettings settings,
       Layout layout,
       String home,
@@ -84,7 +84,7 @@ final class TaskRunner {
       Runnable wake,
       ResourceShare resources) {
     String application() {
-      return compiledTopology.application();
+      return topology.application();
     }
 
     int maxBodyBytes() {
@@ -96,8 +96,7 @@ final class TaskRunner {
     }
 
     RemoteStateReader stored(List<Take.Held> owned) {
-      return new RemoteStateReader(
-          broker(home), compiledTopology.application(), layout.id(), owned);
+      return new RemoteStateReader(broker(home), topology.application(), layout.id(), owned);
     }
 
     <T> CompletableFuture<T> wakeOnCompletion(CompletionStage<T> answer) {
@@ -111,9 +110,9 @@ final class TaskRunner {
       return broker(home)
           .take(
               new Take(
-                  compiledTopology.application(),
+                  topology.application(),
                   layout.id(),
-                  compiledTopology.plan().version(),
+                  topology.plan().version(),
                   settings.member(),
                   wish,
                   leaseMs,
@@ -216,28 +215,28 @@ final class TaskRunner {
       awaitCommits(0);
       take();
     }
-    UpstreamWatermarks upstreamWatermarks = home().newest();
-    if (upstreamWatermarks == null || (!commits.isEmpty() && !commitBatchBuilder.isFull())) {
+    BrokerProgress progress = home().newest();
+    if (progress == null || (!commits.isEmpty() && !commitBatchBuilder.isFull())) {
       fetch();
       return false;
     }
     // In a topology that depends on the order of events, the fetch is postponed until after the
     // batch, so that the request reports the batch's progress to other task runners.
-    if (!runnerContext.compiledTopology().ordered() || commitBatchBuilder.isFull()) {
+    if (!runnerContext.topology().ordered() || commitBatchBuilder.isFull()) {
       fetch();
     }
-    progressMonitor.check(tasks.values(), this::newestResponses, upstreamWatermarks);
-    return runBatch(upstreamWatermarks);
+    progressMonitor.check(tasks.values(), this::newestResponses, progress);
+    return runBatch(progress);
   }
 
-  private Map<String, UpstreamWatermarks> newestResponses() {
-    Map<String, UpstreamWatermarks> responses = new HashMap<>();
+  private Map<String, BrokerProgress> newestResponses() {
+    Map<String, BrokerProgress> responses = new HashMap<>();
     fetchers.forEach((broker, fetcher) ->
         Optional.ofNullable(fetcher.newest()).ifPresent(it -> responses.put(broker, it)));
     return responses;
   }
 
-  private boolean runBatch(UpstreamWatermarks upstreamWatermarks) {
+  private boolean runBatch(BrokerProgress progress) {
     List<StorePartition> lacking = commitBatchBuilder.storesNeedingTimers();
     if (!lacking.isEmpty()) {
       if (!awaitCommits(0)) {
@@ -248,9 +247,8 @@ final class TaskRunner {
     Optional<Commit> commit =
         runnerContext
             .resources()
-            .compute(() ->
-                commitBatchBuilder.next(
-                    upstreamWatermarks, this::refill, commits.committedBatch()));
+            .compute(
+                () -> commitBatchBuilder.next(progress, this::refill, commits.committedBatch()));
     if (commit.isPresent()) {
       fetch();
       commits.add(commit.get(), commitBatchBuilder.number());
@@ -276,7 +274,7 @@ final class TaskRunner {
    * Fetches more events in the middle of a batch, so that the batch can continue. A longer batch
    * combines more updates of the same key into one write.
    */
-  private UpstreamWatermarks refill() {
+  private BrokerProgress refill() {
     commits.pollSuccess();
     collect(!commitBatchBuilder.isFull());
     fetch();
@@ -291,8 +289,8 @@ final class TaskRunner {
         revision = OptionalLong.empty();
       }
     }
-    if (runnerContext.compiledTopology().ordered()) {
-      Map<String, UpstreamWatermarks> responses = newestResponses();
+    if (runnerContext.topology().ordered()) {
+      Map<String, BrokerProgress> responses = newestResponses();
       commitBatchBuilder.onResponses(
           responses.size() < fetchers.size() ? List.of() : List.copyOf(responses.values()));
     }
@@ -321,14 +319,14 @@ final class TaskRunner {
   private void onCommitApplied(Commit commit) {
     commit.tasks().forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
     recovered();
-    UpstreamWatermarks newest = home().newest();
-    if (newest != null && runnerContext.compiledTopology().isTimed()) {
+    BrokerProgress newest = home().newest();
+    if (newest != null && runnerContext.topology().isTimed()) {
       progressMonitor.checkDrops(tasks.values(), newest.trustedNowMs());
     }
   }
 
   private void requireFormat() {
-    CompiledTopology topology = runnerContext.compiledTopology();
+    CompiledTopology topology = runnerContext.topology();
     if (runnerContext.limits().format() < 2
         && (topology.ordered() || !topology.inputsWithProperties().isEmpty())) {
       throw new StreamRejectedException(
@@ -380,8 +378,7 @@ final class TaskRunner {
           (name, known) ->
               known != null && known.held().equals(Take.Held.of(row))
                   ? known
-                  : new ActiveTask(
-                      row, runnerContext.compiledTopology(), List.copyOf(fetchers.keySet())));
+                  : new ActiveTask(row, runnerContext.topology(), List.copyOf(fetchers.keySet())));
     }
     if (!before.equals(tasks)) {
       publishAssignment();

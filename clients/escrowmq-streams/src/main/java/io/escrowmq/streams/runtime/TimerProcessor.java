@@ -169,9 +169,7 @@ record TimerProcessor(
                 .withKey(timer.key(), timeline);
     CommitBatch.Failure failure =
         commitBatch.attempt(
-            fresh,
-            processingContext ->
-                step.sink().accept(processingContext.state(step.store()), processingContext));
+            fresh, context -> step.sink().accept(context.state(step.store()), context));
     if (failure != null
         && poisonPillHandler.skipOrDeadLetter(
             commitBatch,
@@ -182,9 +180,7 @@ record TimerProcessor(
             0)) {
       failure =
           commitBatch.attempt(
-              fresh,
-              processingContext ->
-                  step.drop().accept(processingContext.state(step.store()), processingContext));
+              fresh, context -> step.drop().accept(context.state(step.store()), context));
     }
     if (failure != null) {
       poisonPillHandler.park(task, origin.toString(), failure);

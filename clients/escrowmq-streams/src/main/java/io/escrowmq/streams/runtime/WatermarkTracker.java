@@ -1,6 +1,6 @@
 package io.escrowmq.streams.runtime;
 
-import io.escrowmq.streams.runtime.UpstreamWatermarks.SourceProgress;
+import io.escrowmq.streams.runtime.BrokerProgress.SourceProgress;
 import io.escrowmq.streams.runtime.WatermarkHistory.Checkpoint;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,7 +46,7 @@ final class WatermarkTracker {
   private final FiredWatermarks fired;
 
   /** The newest response of each broker; empty until all brokers have responded. */
-  private List<UpstreamWatermarks> responses = List.of();
+  private List<BrokerProgress> responses = List.of();
 
   private boolean responsesApplied;
 
@@ -59,11 +59,11 @@ final class WatermarkTracker {
   /** A position in the history of an input queue. */
   private static final class Cursor {
     private final SourceProgress source;
-    private final UpstreamWatermarks response;
+    private final BrokerProgress response;
     private final WatermarkHistory history;
     private int point;
 
-    private Cursor(SourceProgress source, UpstreamWatermarks response) {
+    private Cursor(SourceProgress source, BrokerProgress response) {
       this.source = source;
       this.response = response;
       this.history = source.history().get();
@@ -107,7 +107,7 @@ final class WatermarkTracker {
     responsesApplied = false;
   }
 
-  void onResponses(List<UpstreamWatermarks> newest) {
+  void onResponses(List<BrokerProgress> newest) {
     responsesApplied &= newest.equals(responses);
     responses = newest;
   }
@@ -126,7 +126,7 @@ final class WatermarkTracker {
    * Extends the timeline from the in-memory progress of this runner's own tasks, which need not be
    * committed yet. Valid only if this task runner reads all input queues.
    */
-  void extendFromOwn(List<InputQueue> sources, UpstreamWatermarks home) {
+  void extendFromOwn(List<InputQueue> sources, BrokerProgress home) {
     if (!timedSteps.isEmpty()) {
       fired.clear();
       extend(Map.of(home, sources.stream().map(SourceProgress::of).toList()));
@@ -137,17 +137,17 @@ final class WatermarkTracker {
   void extendFromResponses() {
     if (!timedSteps.isEmpty() && !responsesApplied && !responses.isEmpty()) {
       responsesApplied = true;
-      Map<UpstreamWatermarks, List<SourceProgress>> sources = new HashMap<>();
+      Map<BrokerProgress, List<SourceProgress>> sources = new HashMap<>();
       responses.forEach(it -> sources.put(it, it.sources()));
       fired.update(responses, timeline.end());
       extend(sources);
     }
   }
 
-  private void extend(Map<UpstreamWatermarks, List<SourceProgress>> sources) {
+  private void extend(Map<BrokerProgress, List<SourceProgress>> sources) {
     List<Cursor> cursors = new ArrayList<>();
     long frontier = ArrivalPosition.UNLIMITED;
-    for (Map.Entry<UpstreamWatermarks, List<SourceProgress>> broker : sources.entrySet()) {
+    for (Map.Entry<BrokerProgress, List<SourceProgress>> broker : sources.entrySet()) {
       for (SourceProgress source : broker.getValue()) {
         frontier = Math.min(frontier, source.frontier());
         if (topology.awaitsTopic(source.name().topic())) {
@@ -166,7 +166,7 @@ final class WatermarkTracker {
     }
     if (frontier >= timeline.end() && frontier != ArrivalPosition.UNLIMITED) {
       long maxArrivalMs =
-          sources.keySet().stream().mapToLong(UpstreamWatermarks::trustedNowMs).max().orElseThrow();
+          sources.keySet().stream().mapToLong(BrokerProgress::trustedNowMs).max().orElseThrow();
       extendTo(frontier, cursors, maxArrivalMs);
     }
   }
@@ -339,7 +339,7 @@ final class WatermarkTracker {
       return limitsMs;
     }
 
-    private void update(List<UpstreamWatermarks> responses, long timelineEnd) {
+    private void update(List<BrokerProgress> responses, long timelineEnd) {
       if (appliedMs.length > 0 && timelineEnd < nextFrom) {
         return;
       }
@@ -365,8 +365,8 @@ final class WatermarkTracker {
         long[] limitsMs,
         int step,
         CompiledTopology.Upstream upstream,
-        List<UpstreamWatermarks> responses) {
-      for (UpstreamWatermarks response : responses) {
+        List<BrokerProgress> responses) {
+      for (BrokerProgress response : responses) {
         long firedMs = response.firedMs(upstream.watermark());
         if (firedMs != Long.MAX_VALUE) {
           limitsMs[step] =

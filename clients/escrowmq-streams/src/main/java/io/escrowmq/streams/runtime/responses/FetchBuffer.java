@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FetchBuffer {
   /** The heap overhead of the objects around the events of one response. */
-  private static final int PACK_OVERHEAD_BYTES = 128;
+  private static final int PAGE_OVERHEAD_BYTES = 128;
 
   private static final int CHUNK_EVENTS = 512;
   private static final int MAX_READ_AHEAD_EVENTS = 2_048;
@@ -32,7 +32,7 @@ public final class FetchBuffer {
   private static final int MAX_READ_AHEAD_EVENT_BYTES = 4 << 10;
 
   /** The events of each fetch response, by the running number of the response's first event. */
-  private final NavigableMap<Long, Pack> packs = new TreeMap<>();
+  private final NavigableMap<Long, FetchedPage> pages = new TreeMap<>();
 
   private long added;
   private long dropped;
@@ -40,7 +40,7 @@ public final class FetchBuffer {
   private long sizeBytes;
 
   /** The most recently used response, which usually also contains the next event. */
-  private @Nullable Pack current;
+  private @Nullable FetchedPage current;
 
   /**
    * The most recently decoded event. It is cached because each event is read at least twice: to
@@ -58,7 +58,8 @@ public final class FetchBuffer {
    * @param skipped for each event, the total length of the gaps before it; empty without gaps
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Pack(long firstNumber, long fromOffset, PackedEvents events, long[] skipped) {
+  private record FetchedPage(
+      long firstNumber, long fromOffset, PackedEvents events, long[] skipped) {
     long endNumber() {
       return firstNumber + events.count();
     }
@@ -69,7 +70,7 @@ public final class FetchBuffer {
     }
 
     long sizeBytes() {
-      return events.sizeBytes() + (long) Long.BYTES * skipped.length + PACK_OVERHEAD_BYTES;
+      return events.sizeBytes() + (long) Long.BYTES * skipped.length + PAGE_OVERHEAD_BYTES;
     }
   }
 
@@ -100,18 +101,18 @@ public final class FetchBuffer {
     for (int i = 1; i < skipped.length; i++) {
       skipped[i] += skipped[i - 1];
     }
-    Pack pack = new Pack(added, end, page.events(), skipped);
-    packs.put(added, pack);
-    added = pack.endNumber();
-    end = pack.offsetOf(added - 1) + 1;
-    sizeBytes += pack.sizeBytes();
+    FetchedPage fetched = new FetchedPage(added, end, page.events(), skipped);
+    pages.put(added, fetched);
+    added = fetched.endNumber();
+    end = fetched.offsetOf(added - 1) + 1;
+    sizeBytes += fetched.sizeBytes();
   }
 
   public ReadEvents.Event get(int index) {
     long number = dropped + index;
     if (decoded == null || number != decodedNumber) {
-      Pack pack = packOf(number);
-      decoded = pack.events().get((int) (number - pack.firstNumber()));
+      FetchedPage fetched = pageOf(number);
+      decoded = fetched.events().get((int) (number - fetched.firstNumber()));
       decodedNumber = number;
     }
     return decoded;
@@ -138,32 +139,32 @@ public final class FetchBuffer {
   }
 
   private void addChunk(long firstNumber, Function<byte[], Object> decoder, Executor executor) {
-    Pack pack = requireNonNull(packs.floorEntry(firstNumber)).getValue();
+    FetchedPage fetched = requireNonNull(pages.floorEntry(firstNumber)).getValue();
     ReadAheadChunk chunk =
         new ReadAheadChunk(
-            firstNumber, (int) Math.min(CHUNK_EVENTS, pack.endNumber() - firstNumber));
+            firstNumber, (int) Math.min(CHUNK_EVENTS, fetched.endNumber() - firstNumber));
     chunks.add(chunk);
-    if (pack.sizeBytes() / pack.events().count() <= MAX_READ_AHEAD_EVENT_BYTES) {
-      executor.execute(
-          () -> chunk.decode(pack.events(), (int) (firstNumber - pack.firstNumber()), decoder));
+    if (fetched.sizeBytes() / fetched.events().count() <= MAX_READ_AHEAD_EVENT_BYTES) {
+      executor.execute(() ->
+          chunk.decode(fetched.events(), (int) (firstNumber - fetched.firstNumber()), decoder));
     }
   }
 
   public long offsetOf(int index) {
-    return packOf(dropped + index).offsetOf(dropped + index);
+    return pageOf(dropped + index).offsetOf(dropped + index);
   }
 
-  private Pack packOf(long number) {
+  private FetchedPage pageOf(long number) {
     if (current == null || number < current.firstNumber() || number >= current.endNumber()) {
-      current = requireNonNull(packs.floorEntry(number)).getValue();
+      current = requireNonNull(pages.floorEntry(number)).getValue();
     }
     return current;
   }
 
   public void dropFirst(int count) {
     dropped += count;
-    while (!packs.isEmpty() && packs.firstEntry().getValue().endNumber() <= dropped) {
-      sizeBytes -= packs.pollFirstEntry().getValue().sizeBytes();
+    while (!pages.isEmpty() && pages.firstEntry().getValue().endNumber() <= dropped) {
+      sizeBytes -= pages.pollFirstEntry().getValue().sizeBytes();
       current = null;
       decoded = null;
     }

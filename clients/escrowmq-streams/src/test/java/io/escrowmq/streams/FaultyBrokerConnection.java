@@ -19,45 +19,46 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * A network that delays, repeats and loses. Its answers come when they are waited for, or pumped.
+ * A connection to a broker that randomly delays, duplicates and loses requests. A delayed request
+ * is delivered when its caller waits for it, or by {@link Faults#deliverOne}.
  */
-class RoughRequests implements StreamRequests {
+class FaultyBrokerConnection implements StreamRequests {
   private final StreamRequests broker;
-  private final Weather weather;
+  private final Faults faults;
 
-  /** What all connections of a run share. */
-  static final class Weather {
+  /** The source of randomness and the delayed requests, shared by all connections of a test run. */
+  static final class Faults {
     private final Random random;
-    private final List<Runnable> onTheirWay = new ArrayList<>();
-    boolean rough = true;
+    private final List<Runnable> inFlight = new ArrayList<>();
+    boolean enabled = true;
 
-    Weather(Random random) {
+    Faults(Random random) {
       this.random = random;
     }
 
-    static Weather calm() {
-      Weather weather = new Weather(new Random(0));
-      weather.rough = false;
-      return weather;
+    static Faults none() {
+      Faults faults = new Faults(new Random(0));
+      faults.enabled = false;
+      return faults;
     }
 
     private boolean chance(int percent) {
-      return rough && random.nextInt(100) < percent;
+      return enabled && random.nextInt(100) < percent;
     }
 
-    /** A request that arrives when it is waited for, or pumped. */
+    /** Delays a request until its caller waits for it, or {@link #deliverOne} selects it. */
     <T> CompletionStage<T> later(Supplier<CompletionStage<T>> call) {
       Later<T> later = new Later<>(call);
-      onTheirWay.add(later::arrive);
+      inFlight.add(later::arrive);
       return later;
     }
 
-    /** Lets one thing arrive, in any order; false if there is none. */
-    boolean pump() {
-      if (onTheirWay.isEmpty()) {
+    /** Delivers one delayed request, chosen at random. Returns false if there is none. */
+    boolean deliverOne() {
+      if (inFlight.isEmpty()) {
         return false;
       }
-      onTheirWay.remove(random.nextInt(onTheirWay.size())).run();
+      inFlight.remove(random.nextInt(inFlight.size())).run();
       return true;
     }
   }
@@ -89,27 +90,27 @@ class RoughRequests implements StreamRequests {
     }
   }
 
-  RoughRequests(StreamRequests broker, Weather weather) {
+  FaultyBrokerConnection(StreamRequests broker, Faults faults) {
     this.broker = broker;
-    this.weather = weather;
+    this.faults = faults;
   }
 
-  private <T> CompletionStage<T> rough(Supplier<CompletionStage<T>> call) {
-    if (weather.chance(10)) {
-      weather.onTheirWay.add(new Later<>(call)::arrive); // a twin, which may come much later
+  private <T> CompletionStage<T> withFaults(Supplier<CompletionStage<T>> call) {
+    if (faults.chance(10)) {
+      faults.inFlight.add(new Later<>(call)::arrive); // a duplicate, delivered later
     }
-    if (weather.chance(3)) {
-      if (weather.chance(50)) {
+    if (faults.chance(3)) {
+      if (faults.chance(50)) {
         new Later<>(call).arrive();
       }
       return CompletableFuture.failedFuture(new StreamRejectedException("no answer", "Ask again."));
     }
-    if (!weather.chance(60)) {
+    if (!faults.chance(60)) {
       return call.get();
     }
     // Either the request is slow, or its answer.
-    CompletionStage<T> early = weather.chance(50) ? call.get() : null;
-    return weather.later(early == null ? call : () -> early);
+    CompletionStage<T> early = faults.chance(50) ? call.get() : null;
+    return faults.later(early == null ? call : () -> early);
   }
 
   @Override
@@ -126,29 +127,31 @@ class RoughRequests implements StreamRequests {
 
   @Override
   public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
-    return rough(() -> broker.events(request));
+    return withFaults(() -> broker.events(request));
   }
 
   @Override
   public CompletionStage<ReadState.Answer> state(ReadState request) {
-    // As a broker does whose answer is full.
+    // Sometimes return fewer ranges and rows than requested, as a broker does when its response is
+    // full.
     List<ReadState.Range> few =
         request.ranges().stream()
-            .limit(weather.chance(30) ? 1 : Integer.MAX_VALUE)
+            .limit(faults.chance(30) ? 1 : Integer.MAX_VALUE)
             .map(it ->
                 new ReadState.Range(
                     it.prefix(),
                     it.after(),
-                    weather.chance(30) ? Math.min(it.most(), 2) : it.most()))
+                    faults.chance(30) ? Math.min(it.most(), 2) : it.most()))
             .toList();
     return broker.state(new ReadState(request.application(), request.id(), request.owned(), few));
   }
 
   @Override
   public CompletionStage<Commit.Verdict> commit(Commit request) {
-    // Also of an instance that has lost its tasks: it would tell its operator of a fault.
+    // No commit may park a task, not even a commit that will be fenced, because the instance would
+    // log a failure that does not exist.
     assertThat(request.tasks()).as("parked tasks").noneMatch(it -> it.row().stop().isPresent());
     byte[] bytes = request.bytes();
-    return rough(() -> broker.commit(Commit.read(new ByteReader(bytes))));
+    return withFaults(() -> broker.commit(Commit.read(new ByteReader(bytes))));
   }
 }

@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
  * back and compares the counts. The servers are measured alternately, because the speed of a shared
  * machine varies from minute to minute. Not thread-safe.
  */
-final class TurnRunner {
+final class MeasurementRunner {
 
   private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
   private static final Duration NO_TIME_LIMIT = Duration.ofDays(1);
@@ -45,15 +45,15 @@ final class TurnRunner {
 
   private record WarmUp(MeasuredBroker broker, String load) {}
 
-  private record RateKey(Side side, Workload workload) {}
+  private record RateKey(ComparedServer side, Workload workload) {}
 
   /** One round of a measurement on one server. */
   @FunctionalInterface
   private interface Turn<R> {
-    R run(Side side) throws Exception;
+    R run(ComparedServer side) throws Exception;
   }
 
-  TurnRunner(SpeedOptions options, Path directory) {
+  MeasurementRunner(SpeedOptions options, Path directory) {
     this.options = options;
     this.directory = directory;
   }
@@ -68,8 +68,8 @@ final class TurnRunner {
    *
    * @param workloads loads of one kind, which are used alternately
    */
-  void warmUp(List<Side> sides, List<Workload> workloads) throws Exception {
-    for (Side side : sides) {
+  void warmUp(List<ComparedServer> sides, List<Workload> workloads) throws Exception {
+    for (ComparedServer side : sides) {
       if (warmUps.add(new WarmUp(side.broker(), workloads.getFirst().kind().name()))) {
         runUntilCompiled(side, workloads);
       }
@@ -81,7 +81,7 @@ final class TurnRunner {
    * Warms up for {@code --warm-seconds} per process, and up to twice as long while the JIT
    * compilers are still busy.
    */
-  private void runUntilCompiled(Side side, List<Workload> workloads) throws Exception {
+  private void runUntilCompiled(ComparedServer side, List<Workload> workloads) throws Exception {
     long minNanos = options.seconds("warm-seconds").toNanos() * side.broker().processes().size();
     long startNanos = System.nanoTime();
     boolean compiling = true;
@@ -96,13 +96,13 @@ final class TurnRunner {
    * Marks the server as warmed up for this kind of load, so that {@link #warmUp} skips the
    * unmeasured rounds. The caller must warm the server up in another way.
    */
-  void markWarm(Side side, Workload.Kind kind) {
+  void markWarm(ComparedServer side, Workload.Kind kind) {
     warmUps.add(new WarmUp(side.broker(), kind.name()));
   }
 
   /** Like {@link #warmUp} for a fixed rate, with half the time if the server is already warm. */
-  void warmUpPaced(List<Side> sides, int bodyBytes, double rate) throws Exception {
-    for (Side side : sides) {
+  void warmUpPaced(List<ComparedServer> sides, int bodyBytes, double rate) throws Exception {
+    for (ComparedServer side : sides) {
       boolean warm = warmUps.stream().anyMatch(warmUp -> warmUp.broker().equals(side.broker()));
       Duration length = options.seconds("warm-seconds").dividedBy(warm ? 2 : 1);
       if (warmUps.add(new WarmUp(side.broker(), "paced")) && length.isPositive()) {
@@ -112,7 +112,7 @@ final class TurnRunner {
     }
   }
 
-  private void fillLog(Side side) throws Exception {
+  private void fillLog(ComparedServer side) throws Exception {
     long missingBytes = side.steadyAfterBytes() - sentBytes.getOrDefault(side.broker(), 0L);
     if (missingBytes > 0) {
       long _ =
@@ -124,13 +124,13 @@ final class TurnRunner {
    * Measures the maximum send rate of the servers in alternating rounds. Returns one result per
    * server, summed over its rounds.
    */
-  List<TurnResult> alternate(List<Side> sides, Workload workload) throws Exception {
-    List<TurnResult> results =
+  List<ThroughputResult> alternate(List<ComparedServer> sides, Workload workload) throws Exception {
+    List<ThroughputResult> results =
         alternate(
             sides,
             options.number("turns"),
             side -> turn(side, workload, options.seconds("seconds")),
-            TurnResult::plus);
+            ThroughputResult::plus);
     for (int i = 0; i < sides.size(); i++) {
       topRates.put(new RateKey(sides.get(i), workload), results.get(i).sent().perSecond());
     }
@@ -141,17 +141,17 @@ final class TurnRunner {
    * Measures the latency of the servers at a fixed rate in alternating rounds. Returns one result
    * per server, summed over its rounds.
    */
-  List<LatencyResult> alternatePaced(List<Side> sides, int bodyBytes, double rate, int turns)
-      throws Exception {
+  List<LatencyResult> alternatePaced(
+      List<ComparedServer> sides, int bodyBytes, double rate, int turns) throws Exception {
     Duration length = options.seconds("latency-seconds");
     return alternate(
         sides, turns, side -> pacedTurn(side, bodyBytes, rate, length), LatencyResult::plus);
   }
 
   private static <R> List<R> alternate(
-      List<Side> sides, int turns, Turn<R> turn, BinaryOperator<R> sum) throws Exception {
+      List<ComparedServer> sides, int turns, Turn<R> turn, BinaryOperator<R> sum) throws Exception {
     List<R> results = new ArrayList<>();
-    for (Side side : sides) {
+    for (ComparedServer side : sides) {
       results.add(turn.run(side));
     }
     for (int round = 1; round < turns; round++) {
@@ -166,7 +166,7 @@ final class TurnRunner {
    * Returns a server's maximum send rate in messages per second. The rate is measured only if this
    * run has not measured it yet.
    */
-  double topRate(Side side, Workload workload) throws Exception {
+  double topRate(ComparedServer side, Workload workload) throws Exception {
     Double known = topRates.get(new RateKey(side, workload));
     if (known != null) {
       return known;
@@ -175,7 +175,8 @@ final class TurnRunner {
     return alternate(List.of(side), workload).getFirst().sent().perSecond();
   }
 
-  private TurnResult turn(Side side, Workload workload, Duration length) throws Exception {
+  private ThroughputResult turn(ComparedServer side, Workload workload, Duration length)
+      throws Exception {
     TopicSpec topic = createTopic(side, workload.bodyBytes(), workload.goal());
     UsageMeter meter = new UsageMeter(side.broker());
     long acknowledged;
@@ -192,7 +193,7 @@ final class TurnRunner {
       acknowledged += messages;
     }
     sentBytes.merge(side.broker(), acknowledged * topic.bodyBytes(), Long::sum);
-    return new TurnResult(sent, readBack(side, topic, acknowledged, _ -> {}));
+    return new ThroughputResult(sent, readBack(side, topic, acknowledged, _ -> {}));
   }
 
   /**
@@ -203,7 +204,7 @@ final class TurnRunner {
     return options.bytes("retention-mb") * 2 / 5 / topic.bodyBytes();
   }
 
-  private LatencyResult pacedTurn(Side side, int bodyBytes, double rate, Duration length)
+  private LatencyResult pacedTurn(ComparedServer side, int bodyBytes, double rate, Duration length)
       throws Exception {
     TopicSpec topic = createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
     long messages = Math.clamp((long) (rate * length.toMillis() / 1e3), 1, maxTurnMessages(topic));
@@ -233,7 +234,11 @@ final class TurnRunner {
 
   /** Sends at a fixed rate, with the stall probes running; see {@link OpenLoopLoad#run}. */
   LatencyResult paced(
-      Side side, MessageSender sender, double rate, long maxMessages, BooleanSupplier finished)
+      ComparedServer side,
+      MessageSender sender,
+      double rate,
+      long maxMessages,
+      BooleanSupplier finished)
       throws Exception {
     UsageMeter meter = new UsageMeter(side.broker());
     OpenLoopLoad load = new OpenLoopLoad(sender);
@@ -248,14 +253,14 @@ final class TurnRunner {
     }
   }
 
-  TopicSpec createTopic(Side side, int bodyBytes, TopicSpec.Goal goal) throws Exception {
+  TopicSpec createTopic(ComparedServer side, int bodyBytes, TopicSpec.Goal goal) throws Exception {
     TopicSpec topic = new TopicSpec("speed-" + topics++, bodyBytes, goal, side.synced());
     side.broker().createTopic(topic);
     return topic;
   }
 
   /** Sends this many bytes of bodies at the top rate. Returns the number of messages. */
-  long fill(Side side, TopicSpec topic, long bytes) throws Exception {
+  long fill(ComparedServer side, TopicSpec topic, long bytes) throws Exception {
     try (SendLoad load = new PipelinedLoad(side.broker().sender(topic), topic.bodyBytes())) {
       long messages = load.run(NO_TIME_LIMIT, Math.ceilDiv(bytes, topic.bodyBytes()));
       sentBytes.merge(side.broker(), messages * topic.bodyBytes(), Long::sum);
@@ -271,7 +276,10 @@ final class TurnRunner {
    *     ended
    */
   Measurement readBack(
-      Side side, TopicSpec topic, long acknowledged, ThrowingConsumer<BooleanSupplier> meanwhile)
+      ComparedServer side,
+      TopicSpec topic,
+      long acknowledged,
+      ThrowingConsumer<BooleanSupplier> meanwhile)
       throws Exception {
     UsageMeter meter = new UsageMeter(side.broker());
     ReadBackVerifier readBack = new ReadBackVerifier(topic, acknowledged);

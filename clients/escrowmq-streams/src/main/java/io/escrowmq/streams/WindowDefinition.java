@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param sizeMs the window size; for sessions, the gap
  */
-record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
+record WindowDefinition(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
     implements Windows {
   static final long DEFAULT_GRACE_MS = 10_000;
 
@@ -28,12 +28,12 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
     SESSION
   }
 
-  static WindowRules of(Kind kind, Duration size) {
-    return new WindowRules(
+  static WindowDefinition of(Kind kind, Duration size) {
+    return new WindowDefinition(
         kind, millis("the length of a window", size, 1), 0, ZoneOffset.UTC, DEFAULT_GRACE_MS);
   }
 
-  static WindowRules hopping(Duration size, Duration advance) {
+  static WindowDefinition hopping(Duration size, Duration advance) {
     long sizeMs = millis("the length of a window", size, 1);
     long advanceMs = millis("the advance of windows", advance, 1);
     if (advanceMs > sizeMs || sizeMs > MAX_OVERLAPPING * advanceMs) {
@@ -41,11 +41,11 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
           "windows of %s cannot advance by %s: each event must fall into 1 to %s of them"
               .formatted(size, advance, MAX_OVERLAPPING));
     }
-    return new WindowRules(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, DEFAULT_GRACE_MS);
+    return new WindowDefinition(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, DEFAULT_GRACE_MS);
   }
 
-  static WindowRules days(ZoneId zone) {
-    return new WindowRules(Kind.DAYS, 0, 0, zone, DEFAULT_GRACE_MS);
+  static WindowDefinition days(ZoneId zone) {
+    return new WindowDefinition(Kind.DAYS, 0, 0, zone, DEFAULT_GRACE_MS);
   }
 
   static long millis(String description, Duration time, long minMs) {
@@ -62,7 +62,8 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
 
   @Override
   public Windows grace(Duration lateness) {
-    return new WindowRules(kind, sizeMs, advanceMs, zone, millis("the grace period", lateness, 0));
+    return new WindowDefinition(
+        kind, sizeMs, advanceMs, zone, millis("the grace period", lateness, 0));
   }
 
   /**

@@ -7,7 +7,7 @@ import java.util.List;
  * Runs {@code ./mq bench speed --what tail,curve}, which measures the latency at one rate and at a
  * series of rates. All compared servers get the same number of messages per second.
  */
-record LatencyPart(SpeedRun run) {
+record LatencyBenchmark(SpeedRun run) {
 
   void tail() throws Exception {
     double rate = run.topRate() / 4;
@@ -19,7 +19,7 @@ record LatencyPart(SpeedRun run) {
   void curve() throws Exception {
     double topRate = run.topRate();
     int bodyBytes = run.options().bodyBytes();
-    List<Side> sides = sides();
+    List<ComparedServer> sides = sides();
     run.runner().warmUpPaced(sides, bodyBytes, topRate / 4);
     LinePlot plot =
         new LinePlot(
@@ -37,8 +37,8 @@ record LatencyPart(SpeedRun run) {
     run.save(plot, "latency-by-load.png");
   }
 
-  private List<Side> sides() throws Exception {
-    List<Side> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
+  private List<ComparedServer> sides() throws Exception {
+    List<ComparedServer> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
     run.sides().kafka(true).ifPresent(sides::add);
     run.sides().baseline().ifPresent(sides::add);
     return sides;

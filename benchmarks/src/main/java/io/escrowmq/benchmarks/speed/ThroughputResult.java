@@ -6,14 +6,14 @@ package io.escrowmq.benchmarks.speed;
  * @param minRate the send rate of the slowest round, in messages per second
  * @param maxRate the send rate of the fastest round
  */
-record TurnResult(Measurement sent, Measurement read, double minRate, double maxRate) {
+record ThroughputResult(Measurement sent, Measurement read, double minRate, double maxRate) {
 
-  TurnResult(Measurement sent, Measurement read) {
+  ThroughputResult(Measurement sent, Measurement read) {
     this(sent, read, sent.perSecond(), sent.perSecond());
   }
 
-  TurnResult plus(TurnResult other) {
-    return new TurnResult(
+  ThroughputResult plus(ThroughputResult other) {
+    return new ThroughputResult(
         sent.plus(other.sent),
         read.plus(other.read),
         Math.min(minRate, other.minRate),

@@ -16,13 +16,13 @@ import java.util.Optional;
  * Runs {@code ./mq bench speed --what backlog,topics}, which measures sends to a server that has a
  * large unread backlog or many topics.
  */
-final class BacklogPart {
+final class BacklogBenchmark {
 
   /** The number of steps in which a topic is filled. The latency is measured after each step. */
   private static final int FILL_STEPS = 2;
 
   private final SpeedRun run;
-  private final TurnRunner runner;
+  private final MeasurementRunner runner;
   private final int bodyBytes;
   private final LinePlot plot;
   private final List<LatencyResult> coldLatencies = new ArrayList<>();
@@ -35,7 +35,7 @@ final class BacklogPart {
     }
   }
 
-  BacklogPart(SpeedRun run) {
+  BacklogBenchmark(SpeedRun run) {
     this.run = run;
     this.runner = run.runner();
     this.bodyBytes = run.options().bodyBytes();
@@ -67,14 +67,14 @@ final class BacklogPart {
   void manyTopics() throws Exception {
     double rate = run.topRate() / 4;
     int topics = run.options().number("topics");
-    Side crowded =
+    ComparedServer crowded =
         run.sides().recycling(format("with %,d topics", topics), BenchmarkSetup.serverJar());
     ((RemotingBroker) crowded.broker()).createUsedTopics(topics);
     var _ = compare(List.of(crowded, run.sides().escrowMq()), rate);
     run.sides().stop(crowded);
   }
 
-  private List<LatencyResult> compare(List<Side> sides, double rate) throws Exception {
+  private List<LatencyResult> compare(List<ComparedServer> sides, double rate) throws Exception {
     var _ = run.compareRates(sides, Workload.pipelined(bodyBytes));
     return run.compareLatencies(sides, bodyBytes, rate, run.options().number("turns"));
   }
@@ -86,11 +86,11 @@ final class BacklogPart {
   void backlog() throws Exception {
     double rate = run.topRate() / 4;
     long coldBytes = run.options().bytes("cold-mb");
-    Optional<Side> kafka = run.sides().kafka(true);
+    Optional<ComparedServer> kafka = run.sides().kafka(true);
     run.sides().stopAllExcept(kafka.stream().toList());
-    Side full = run.sides().unlimited("EscrowMQ");
+    ComparedServer full = run.sides().unlimited("EscrowMQ");
     plot.reserveColour(full.name());
-    List<Side> sides = new ArrayList<>(List.of(full));
+    List<ComparedServer> sides = new ArrayList<>(List.of(full));
     if (kafka.isPresent()) {
       sides.add(kafka.get());
       runner.warmUp(List.of(kafka.get()), List.of(Workload.pipelined(bodyBytes)));
@@ -107,7 +107,7 @@ final class BacklogPart {
     long restBytes = run.options().bytes("backlog-mb") - cold.bytes();
     Optional<Backlog> rest =
         restBytes > 0 ? Optional.of(grow(full, cold.bytes(), restBytes, rate)) : Optional.empty();
-    Side empty = run.sides().unlimited("no backlog");
+    ComparedServer empty = run.sides().unlimited("no backlog");
     plot.add(full.name(), 0, compare(List.of(full, empty), rate).getLast());
     run.sides().stop(empty);
     readCold(full, cold, rate);
@@ -121,13 +121,14 @@ final class BacklogPart {
     }
   }
 
-  private void printHeader(Side side, double rate) {
+  private void printHeader(ComparedServer side, double rate) {
     ResultTable table = ResultTable.latencies(format("%s: ms at %,.0f/s", side.name(), rate));
     run.print("%n%s", table.header());
   }
 
   /** Fills a new topic in steps, and measures the latency after each step. */
-  private Backlog grow(Side side, long existingBytes, long bytes, double rate) throws Exception {
+  private Backlog grow(ComparedServer side, long existingBytes, long bytes, double rate)
+      throws Exception {
     TopicSpec topic = runner.createTopic(side, bodyBytes, TopicSpec.Goal.THROUGHPUT);
     long messages = 0;
     for (int step = 0; step < FILL_STEPS; step++) {
@@ -137,7 +138,8 @@ final class BacklogPart {
     return new Backlog(topic, messages);
   }
 
-  private void measureLatency(Side side, long backlogBytes, double rate) throws Exception {
+  private void measureLatency(ComparedServer side, long backlogBytes, double rate)
+      throws Exception {
     runner.warmUpPaced(List.of(side), bodyBytes, rate);
     LatencyResult result = runner.alternatePaced(List.of(side), bodyBytes, rate, 1).getFirst();
     plot.add(side.name(), backlogBytes / 1e9, result);
@@ -147,12 +149,12 @@ final class BacklogPart {
   }
 
   /** Sends at a fixed rate for as long as a consumer reads the backlog from the disk. */
-  private void readCold(Side side, Backlog backlog, double rate) throws Exception {
+  private void readCold(ComparedServer side, Backlog backlog, double rate) throws Exception {
     PageCache.evict(side.broker().directory());
     TopicSpec live = runner.createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
     long acknowledged;
     try (MessageSender sender = side.broker().sender(live)) {
-      acknowledged = TurnRunner.leadIn(sender, rate);
+      acknowledged = MeasurementRunner.leadIn(sender, rate);
       coldReads.add(
           runner.readBack(
               side,

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * between the events. With a watermark per queue, the runs have the same six queues on different
  * numbers of brokers; with a watermark per topic, they have any number of queues.
  */
-final class LateEventRuns {
+final class LateEventComparison {
   private static final List<String> TOPICS = List.of("one", "two", "rows");
   private static final int QUEUES = 6;
 
@@ -28,12 +28,12 @@ final class LateEventRuns {
   @SuppressWarnings("ArrayRecordComponent")
   private record Input(String topic, int queue, String key, long pauseMs, byte[] body) {}
 
-  LateEventRuns(RandomTopology drawn, Random random) {
+  LateEventComparison(RandomTopology drawn, Random random) {
     this.drawn = drawn;
     this.random = random;
     this.perTopic = random.nextBoolean();
     this.followsClock = random.nextInt(4) > 0;
-    long nowMs = Lab.START_MS;
+    long nowMs = MemoryCluster.START_MS;
     for (int i = 0; i < 40; i++) {
       long pauseMs = 1L + random.nextInt(random.nextInt(6) == 0 ? 70_000 : 5_000);
       nowMs += pauseMs;
@@ -55,7 +55,7 @@ final class LateEventRuns {
   }
 
   void compare(String run) {
-    Lab first = lab(1);
+    MemoryCluster first = cluster(1);
     first.start(drawn.topology, OnPoison.STOP);
     for (Input input : inputs) {
       send(first, input);
@@ -63,23 +63,23 @@ final class LateEventRuns {
     }
     Map<String, Object> expected = results(first);
 
-    Lab live = lab(1 + random.nextInt(3));
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    live.network = broker -> new RoughRequests(broker, weather);
+    MemoryCluster live = cluster(1 + random.nextInt(3));
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    live.network = broker -> new FaultyBrokerConnection(broker, faults);
     IntStream.rangeClosed(0, random.nextInt(2))
         .forEach(it -> live.start(drawn.topology, OnPoison.STOP));
     for (Input input : inputs) {
       send(live, input);
-      live.stir(drawn.topology, weather, random);
+      live.runWithRandomFailures(drawn.topology, faults, random);
     }
-    live.settle(weather);
+    live.settle(faults);
     assertEqual(results(live), expected, "late events, live, " + run);
 
     live.reset();
     live.replay(drawn.topology, 1 + random.nextInt(3), random);
     assertEqual(results(live), expected, "late events, after a reset, " + run);
 
-    Lab backlog = lab(1 + random.nextInt(2));
+    MemoryCluster backlog = cluster(1 + random.nextInt(2));
     inputs.forEach(it -> send(backlog, it));
     backlog.replay(drawn.topology, 1 + random.nextInt(2), random);
     assertEqual(results(backlog), expected, "late events, as a backlog, " + run);
@@ -91,29 +91,31 @@ final class LateEventRuns {
         (name, value) -> assertThat(actual.get(name)).as(name + ", " + run).isEqualTo(value));
   }
 
-  private Lab lab(int brokers) {
-    Lab lab = new Lab(brokers, perTopic ? 1 + random.nextInt(5) : QUEUES / brokers, TOPICS);
-    lab.settings = it -> it.watermarkPerTopic(perTopic).followClock(followsClock);
-    lab.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
-    return lab;
+  private MemoryCluster cluster(int brokers) {
+    MemoryCluster cluster =
+        new MemoryCluster(brokers, perTopic ? 1 + random.nextInt(5) : QUEUES / brokers, TOPICS);
+    cluster.settings = it -> it.watermarkPerTopic(perTopic).followClock(followsClock);
+    cluster.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
+    return cluster;
   }
 
-  private void send(Lab lab, Input input) {
-    int brokers = lab.brokers.size();
+  private void send(MemoryCluster cluster, Input input) {
+    int brokers = cluster.brokers.size();
     int place = perTopic ? random.nextInt(60) : input.queue();
-    lab.nowMs += input.pauseMs();
-    lab.broker(place % brokers)
-        .append(input.topic(), place / brokers, input.key(), lab.nowMs, input.body());
+    cluster.nowMs += input.pauseMs();
+    cluster
+        .broker(place % brokers)
+        .append(input.topic(), place / brokers, input.key(), cluster.nowMs, input.body());
   }
 
-  private Map<String, Object> results(Lab lab) {
-    lab.nowMs += Duration.ofHours(1).toMillis();
-    lab.settle();
-    assertThat(lab.stops()).isEmpty();
+  private Map<String, Object> results(MemoryCluster cluster) {
+    cluster.nowMs += Duration.ofHours(1).toMillis();
+    cluster.settle();
+    assertThat(cluster.stops()).isEmpty();
     Map<String, Object> results = new TreeMap<>();
-    results.put("late", lab.tasks().stream().mapToLong(it -> it.counts().late()).sum());
-    drawn.streams.forEach((topic, flow) -> results.put(topic, flow.results(lab, topic)));
-    drawn.tables.keySet().forEach(topic -> results.put(topic, lab.lastValues(topic)));
+    results.put("late", cluster.tasks().stream().mapToLong(it -> it.counts().late()).sum());
+    drawn.streams.forEach((topic, flow) -> results.put(topic, flow.results(cluster, topic)));
+    drawn.tables.keySet().forEach(topic -> results.put(topic, cluster.lastValues(topic)));
     return results;
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * task, it has the watermarks and the frontier, which is the stamp (arrival time) before which the
  * task has processed all events. Not thread-safe.
  */
-final class UpstreamWatermarks {
+final class BrokerProgress {
   private final ReadEvents.Answer answer;
   private final InstanceSettings settings;
   private final Set<TaskName> own;
@@ -33,7 +33,7 @@ final class UpstreamWatermarks {
    * Reads the progress from a fetch response. {@code own} contains this task runner's tasks if the
    * response is from their broker.
    */
-  UpstreamWatermarks(
+  BrokerProgress(
       ReadEvents.Answer answer, Set<TaskName> own, TaskRunner.RunnerContext runnerContext) {
     // Copy the response without its pages of events, so that this object does not keep the events
     // in memory.

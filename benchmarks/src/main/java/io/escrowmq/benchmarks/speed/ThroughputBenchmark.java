@@ -10,14 +10,14 @@ import org.springframework.util.unit.DataSize;
  * Runs {@code ./mq bench speed --what send,single,batches,cluster}, which compares the maximum send
  * rates of servers.
  */
-record ThroughputPart(SpeedRun run) {
+record ThroughputBenchmark(SpeedRun run) {
 
   private static final String GROUP_BYTES_SETTING = "storage.commitlog.group-bytes=";
   private static final String DEFAULT_GROUP_BYTES = "1MB";
   private static final int SMALL_BODY_BYTES = 100;
 
   void sendAndRead() throws Exception {
-    List<Side> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
+    List<ComparedServer> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
     run.sides().kafka(true).ifPresent(sides::add);
     run.sides().kafka(false).ifPresent(sides::add);
     run.sides().baseline().ifPresent(sides::add);
@@ -28,8 +28,8 @@ record ThroughputPart(SpeedRun run) {
     List<Double> megabytesPerSecond = new ArrayList<>();
     for (Workload workload : workloads) {
       int bodyBytes = workload.bodyBytes();
-      List<TurnResult> results = run.compareRates(sides, workload);
-      List<Measurement> reads = results.stream().map(TurnResult::read).toList();
+      List<ThroughputResult> results = run.compareRates(sides, workload);
+      List<Measurement> reads = results.stream().map(ThroughputResult::read).toList();
       run.print(ResultTable.ofReading("reading " + bodyBytes + " B", bodyBytes, sides, reads));
       for (int i = 0; i < sides.size(); i++) {
         sending.add(sides.get(i).name(), bodyBytes, results.get(i).sent().perSecond());
@@ -85,22 +85,22 @@ record ThroughputPart(SpeedRun run) {
     return Workload.rawSingles(run.options().bodyBytes(), run.options().number("in-flight"));
   }
 
-  private List<Side> remotingSides() throws Exception {
-    List<Side> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
+  private List<ComparedServer> remotingSides() throws Exception {
+    List<ComparedServer> sides = new ArrayList<>(List.of(run.sides().escrowMq()));
     run.sides().rocketMq().ifPresent(sides::add);
     run.sides().baseline().ifPresent(sides::add);
     return sides;
   }
 
   void cluster() throws Exception {
-    Side one = run.sides().escrowMq();
-    List<Side> sides = List.of(run.sides().cluster(), one);
+    ComparedServer one = run.sides().escrowMq();
+    List<ComparedServer> sides = List.of(run.sides().cluster(), one);
     List<Workload> pipelined =
         List.of(
             Workload.pipelined(SMALL_BODY_BYTES), Workload.pipelined(run.options().bodyBytes()));
     run.runner().warmUp(sides, pipelined);
     for (Workload workload : List.of(pipelined.getFirst(), pipelined.getLast(), rawSingles())) {
-      List<TurnResult> results = run.compareRates(sides, workload);
+      List<ThroughputResult> results = run.compareRates(sides, workload);
       Measurement three = results.getFirst().sent();
       Measurement alone = results.getLast().sent();
       double leaderNanos = three.perMessage(three.usage().leaderNanos());

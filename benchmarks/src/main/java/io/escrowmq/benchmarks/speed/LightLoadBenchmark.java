@@ -15,27 +15,27 @@ import java.util.concurrent.TimeUnit;
  * Runs {@code ./mq bench speed --what idle,light}, which measures a server with the default
  * settings without load and under a light load.
  */
-record LightLoadPart(SpeedRun run) {
+record LightLoadBenchmark(SpeedRun run) {
 
   private static final int BODY_BYTES = 100;
 
   /** The rate of MQTT's warm-up as a multiple of the measured rate. */
   private static final int WARM_UP_RATE_FACTOR = 5;
 
-  private List<Side> sides() throws Exception {
-    List<Side> sides = new ArrayList<>(List.of(run.sides().defaultServer()));
+  private List<ComparedServer> sides() throws Exception {
+    List<ComparedServer> sides = new ArrayList<>(List.of(run.sides().defaultServer()));
     run.sides().kafka(true).ifPresent(sides::add);
     return sides;
   }
 
   void idleMemory() throws Exception {
-    List<Side> sides = sides();
+    List<ComparedServer> sides = sides();
     Duration wait = run.options().seconds("idle-seconds");
     TimeUnit.SECONDS.sleep(wait.toSeconds());
     ResultTable table =
         new ResultTable(
             format("idle for %d s: resident MB", wait.toSeconds()), "total", "anonymous", "files");
-    for (Side side : sides) {
+    for (ComparedServer side : sides) {
       long pid = side.broker().processes().getFirst().pid();
       table.add(
           side.name(),
@@ -50,7 +50,7 @@ record LightLoadPart(SpeedRun run) {
   }
 
   void lightLoads() throws Exception {
-    List<Side> sides = sides();
+    List<ComparedServer> sides = sides();
     int rate = run.options().number("light-rate");
     mqtt(sides.getFirst(), rate);
     var _ = run.compareRates(sides, Workload.loneSender(BODY_BYTES));
@@ -58,7 +58,7 @@ record LightLoadPart(SpeedRun run) {
     run.sides().stop(sides.getFirst());
   }
 
-  private void mqtt(Side side, int rate) throws Exception {
+  private void mqtt(ComparedServer side, int rate) throws Exception {
     ResultTable table =
         new ResultTable(
             format("MQTT, QoS 1, %d publishers to 1, %d B", MqttFanIn.PUBLISHERS, BODY_BYTES),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * send rate while another client sends to another topic as fast as it can. The cases are measured
  * in alternating rounds, and the first round is a warm-up.
  */
-record FloodPart(SpeedRun run) {
+record FloodBenchmark(SpeedRun run) {
 
   private static final int QUIET_RATE = 1_000;
 
@@ -44,7 +44,7 @@ record FloodPart(SpeedRun run) {
     SINGLES
   }
 
-  private record Case(String name, Side side, Flood flood, boolean hasQuota) {
+  private record Case(String name, ComparedServer side, Flood flood, boolean hasQuota) {
 
     boolean isAtTopRate() {
       return flood != Flood.NONE && !hasQuota;
@@ -67,7 +67,7 @@ record FloodPart(SpeedRun run) {
   }
 
   void compare() throws Exception {
-    Side own = run.sides().escrowMq();
+    ComparedServer own = run.sides().escrowMq();
     Case alone = new Case("alone", own, Flood.NONE, false);
     Case limited = new Case("flood with a quota", own, Flood.CLIENT, true);
     Case unlimited = new Case("flood without a quota", own, Flood.CLIENT, false);
@@ -78,7 +78,7 @@ record FloodPart(SpeedRun run) {
                 limited,
                 unlimited,
                 new Case("single sends without a quota", own, Flood.SINGLES, false)));
-    Optional<Side> kafka = run.sides().kafka(true);
+    Optional<ComparedServer> kafka = run.sides().kafka(true);
     kafka.ifPresent(it -> cases.add(new Case("Kafka, synced: alone", it, Flood.NONE, false)));
     Optional<Case> peer =
         kafka.map(it -> new Case("Kafka, synced: flood", it, Flood.CLIENT, false));

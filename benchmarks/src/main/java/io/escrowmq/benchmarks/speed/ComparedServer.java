@@ -10,4 +10,4 @@ import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
  * @param steadyAfterBytes the number of bytes to send before measuring, so that the server's log is
  *     full and reuses its segment files; 0 if measurements need no such preparation
  */
-record Side(String name, MeasuredBroker broker, boolean synced, long steadyAfterBytes) {}
+record ComparedServer(String name, MeasuredBroker broker, boolean synced, long steadyAfterBytes) {}

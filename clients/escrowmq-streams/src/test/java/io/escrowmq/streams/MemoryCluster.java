@@ -19,8 +19,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Brokers in memory and instances on them, all driven by the test's thread. */
-final class Lab {
+/**
+ * In-memory brokers and the stream instances that use them. The test's thread drives all of them.
+ */
+final class MemoryCluster {
   static final long START_MS = 1_000_000;
 
   private static final int PARTITIONS = 4;
@@ -29,7 +31,7 @@ final class Lab {
   final List<MemoryBroker> brokers = new ArrayList<>();
   final Map<String, StreamsInstance> instances = new LinkedHashMap<>();
 
-  /** What stands between an instance and a broker. */
+  /** Wraps each instance's connection to a broker, for example to inject faults. */
   UnaryOperator<StreamRequests> network = it -> it;
 
   long memoryBytes = 1 << 20;
@@ -41,17 +43,20 @@ final class Lab {
   long steadyMs;
   private int started;
 
-  /** A frontier passes one repartition per step, without a commit. */
-  private int calmSteps = 12;
+  /**
+   * The number of consecutive iterations without work after which processing counts as complete.
+   * Progress passes only one repartition step per iteration, and causes no commit.
+   */
+  private int requiredIdleSteps = 12;
 
   /** Changes the settings of the instances that start afterwards. */
   UnaryOperator<Streams.Builder> settings = it -> it;
 
-  Lab(int brokerCount, String... topics) {
+  MemoryCluster(int brokerCount, String... topics) {
     this(brokerCount, QUEUES, List.of(topics));
   }
 
-  Lab(int brokerCount, int queues, List<String> topics) {
+  MemoryCluster(int brokerCount, int queues, List<String> topics) {
     for (int i = 0; i < brokerCount; i++) {
       brokers.add(new MemoryBroker("broker-" + i, () -> Instant.ofEpochMilli(nowMs)));
       for (String topic : topics) {
@@ -67,7 +72,7 @@ final class Lab {
   StreamsInstance start(Topology topology, OnPoison poison) {
     String member = "member-" + ++started;
     Map<MemoryBroker, StreamRequests> known = new HashMap<>();
-    Supplier<List<StreamRequests>> doors =
+    Supplier<List<StreamRequests>> connections =
         () -> brokers.stream().map(it -> known.computeIfAbsent(it, network)).toList();
     InstanceSettings own =
         settings
@@ -76,16 +81,21 @@ final class Lab {
             .memory(memoryBytes)
             .settings(member, PARTITIONS, () -> Instant.ofEpochMilli(nowMs - behindMs));
     StreamsInstance instance =
-        new StreamsInstance(((TopologyGraph) topology).compile(poison), own, doors, () -> steadyMs);
+        new StreamsInstance(
+            ((TopologyGraph) topology).compile(poison), own, connections, () -> steadyMs);
     instance.connectNewBrokers();
-    calmSteps =
+    requiredIdleSteps =
         Math.max(
-            calmSteps, 6 + ((TopologyGraph) topology).compile(poison).plan().handOvers().size());
+            requiredIdleSteps,
+            6 + ((TopologyGraph) topology).compile(poison).plan().handOvers().size());
     instances.put(member, instance);
     return instance;
   }
 
-  /** Brokers give it up; it goes on unless it is removed from the instances. */
+  /**
+   * Makes the brokers drop a member. The instance is not notified, and keeps running until it is
+   * removed from {@link #instances}.
+   */
   void lose(String member) {
     brokers.forEach(it -> it.disconnect(member));
   }
@@ -101,13 +111,14 @@ final class Lab {
     brokers.forEach(MemoryBroker::reset);
   }
 
-  /** Lets instances start, die and hang, and lets some of their work happen. */
-  void stir(Topology topology, RoughRequests.Weather weather, Random random) {
+  /** Randomly starts, kills or disconnects an instance, and then runs a random amount of work. */
+  void runWithRandomFailures(
+      Topology topology, FaultyBrokerConnection.Faults faults, Random random) {
     List<String> members = List.copyOf(instances.keySet());
     String member = members.get(random.nextInt(members.size()));
     int what = random.nextInt(30);
     if (what <= 1) {
-      lose(member); // it hung for longer than its lease, and does not know
+      lose(member); // as if its lease had expired unnoticed
     }
     if (what == 0) {
       instances.remove(member);
@@ -119,18 +130,18 @@ final class Lab {
     for (int steps = random.nextInt(8 * workers.size()); steps > 0; steps--) {
       step(workers.get(random.nextInt(workers.size())));
       if (random.nextBoolean()) {
-        weather.pump();
+        faults.deliverOne();
       }
     }
   }
 
   /** Processes the inputs as a backlog on several instances, over a network that fails. */
   void replay(Topology topology, int instanceCount, Random random) {
-    RoughRequests.Weather weather = new RoughRequests.Weather(random);
-    network = broker -> new RoughRequests(broker, weather);
+    FaultyBrokerConnection.Faults faults = new FaultyBrokerConnection.Faults(random);
+    network = broker -> new FaultyBrokerConnection(broker, faults);
     IntStream.range(0, instanceCount).forEach(it -> start(topology, OnPoison.STOP));
-    IntStream.range(0, 10).forEach(it -> stir(topology, weather, random));
-    settle(weather);
+    IntStream.range(0, 10).forEach(it -> runWithRandomFailures(topology, faults, random));
+    settle(faults);
   }
 
   List<StreamsInstance.Worker> workers() {
@@ -142,24 +153,24 @@ final class Lab {
     return worker.step();
   }
 
-  /** Until nobody has anything to do, however long one waits. */
+  /** Runs all task runners until none has any work left, even after its backoff has elapsed. */
   void settle() {
     int steps = 0;
-    for (int calm = 0; calm < calmSteps; calm++) {
+    for (int idleSteps = 0; idleSteps < requiredIdleSteps; idleSteps++) {
       steadyMs += 1_000;
       for (StreamsInstance.Worker worker : workers()) {
-        calm = step(worker) ? -1 : calm;
+        idleSteps = step(worker) ? -1 : idleSteps;
       }
       assertThat(++steps).as("steps without an end").isLessThan(100_000);
     }
   }
 
-  /** The same, while all that is on its way arrives and nothing more is disturbed. */
-  void settle(RoughRequests.Weather weather) {
-    weather.rough = false;
+  /** Like {@link #settle()}, but also stops injecting faults and delivers all delayed requests. */
+  void settle(FaultyBrokerConnection.Faults faults) {
+    faults.enabled = false;
     do {
       settle();
-    } while (IntStream.iterate(0, it -> weather.pump(), it -> it + 1).count() > 0);
+    } while (IntStream.iterate(0, it -> faults.deliverOne(), it -> it + 1).count() > 0);
   }
 
   List<Commit.Output> results(String topic) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Starts each compared server when a measurement first needs it, and keeps the server running so
  * that later measurements need no new warm-up. Not thread-safe.
  */
-final class SideRegistry implements AutoCloseable {
+final class ServerRegistry implements AutoCloseable {
 
   private static final long MAX_SEGMENT_BYTES = 256L << 20;
   private static final List<List<String>> ONE_SERVER = List.of(List.of());
@@ -40,7 +40,7 @@ final class SideRegistry implements AutoCloseable {
     MeasuredBroker start(Path folder) throws Exception;
   }
 
-  SideRegistry(BenchmarkSetup setup, SpeedOptions options) throws IOException {
+  ServerRegistry(BenchmarkSetup setup, SpeedOptions options) throws IOException {
     this.setup = setup;
     this.options = options;
     this.home = Files.createDirectories(setup.folder("speed"));
@@ -48,7 +48,7 @@ final class SideRegistry implements AutoCloseable {
   }
 
   /** Returns the EscrowMQ server that most benchmark parts use. Its log has a fixed size. */
-  Side escrowMq() throws Exception {
+  ComparedServer escrowMq() throws Exception {
     return recycling("EscrowMQ", BenchmarkSetup.serverJar());
   }
 
@@ -56,13 +56,13 @@ final class SideRegistry implements AutoCloseable {
    * Returns the EscrowMQ server with the given name, started from the given jar. Retention keeps
    * its log at a fixed size, so the server recycles its segment files.
    */
-  Side recycling(String name, Path jar) throws Exception {
+  ComparedServer recycling(String name, Path jar) throws Exception {
     MeasuredBroker broker = escrowMq(name, jar, ONE_SERVER, retention("commitlog"));
-    return new Side(name, broker, true, steadyAfterBytes());
+    return new ComparedServer(name, broker, true, steadyAfterBytes());
   }
 
   /** Returns a server that deletes no messages. */
-  Side unlimited(String name) throws Exception {
+  ComparedServer unlimited(String name) throws Exception {
     return withoutRecycling(
         name,
         "storage.commitlog.disk-expire-percent=97",
@@ -71,18 +71,18 @@ final class SideRegistry implements AutoCloseable {
   }
 
   /** Returns a server with the default settings, which include an MQTT listener. */
-  Side defaultServer() throws Exception {
+  ComparedServer defaultServer() throws Exception {
     return withoutRecycling("EscrowMQ, defaults", "mqtt.port=0");
   }
 
-  private Side withoutRecycling(String name, String... settings) throws Exception {
-    return new Side(
+  private ComparedServer withoutRecycling(String name, String... settings) throws Exception {
+    return new ComparedServer(
         name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, List.of(settings)), true, 0);
   }
 
-  Side cluster() throws Exception {
+  ComparedServer cluster() throws Exception {
     String name = "three servers";
-    return new Side(
+    return new ComparedServer(
         name,
         escrowMq(name, BenchmarkSetup.serverJar(), MemberSettings.of(1), retention("raft")),
         true,
@@ -90,7 +90,7 @@ final class SideRegistry implements AutoCloseable {
   }
 
   /** Returns the server of {@code --baseline-jar}, without the user's flags and settings. */
-  Optional<Side> baseline() throws Exception {
+  Optional<ComparedServer> baseline() throws Exception {
     Optional<Path> jar = options.path("baseline-jar");
     if (jar.isEmpty()) {
       return Optional.empty();
@@ -100,24 +100,24 @@ final class SideRegistry implements AutoCloseable {
     Starter starter =
         folder ->
             RemotingBroker.escrowMq(jar.get(), folder, ServerFlags.broker(), List.of(), settings);
-    return Optional.of(new Side(name, broker(name, starter), true, steadyAfterBytes()));
+    return Optional.of(new ComparedServer(name, broker(name, starter), true, steadyAfterBytes()));
   }
 
-  Optional<Side> rocketMq() throws Exception {
+  Optional<ComparedServer> rocketMq() throws Exception {
     Optional<Path> jars = options.path("rocketmq");
     if (jars.isEmpty()) {
       return Optional.empty();
     }
     MeasuredBroker broker =
         broker("RocketMQ", folder -> RemotingBroker.rocketMq(jars.get(), folder));
-    return Optional.of(new Side(broker.name(), broker, true, 0));
+    return Optional.of(new ComparedServer(broker.name(), broker, true, 0));
   }
 
   /**
    * Returns Kafka, with or without a sync before each acknowledgement. Empty if {@code --side} does
    * not select that configuration.
    */
-  Optional<Side> kafka(boolean synced) throws Exception {
+  Optional<ComparedServer> kafka(boolean synced) throws Exception {
     if (!options.sides().contains(synced ? "kafka" : "kafka-written")) {
       return Optional.empty();
     }
@@ -130,7 +130,7 @@ final class SideRegistry implements AutoCloseable {
                 KafkaModule.load(MeasuredBroker.Provider.class)
                     .start(folder, flags, options.allWords()));
     String name = broker.name() + (synced ? ", synced" : ", not synced");
-    return Optional.of(new Side(name, broker, synced, 0));
+    return Optional.of(new ComparedServer(name, broker, synced, 0));
   }
 
   private long steadyAfterBytes() {
@@ -202,13 +202,13 @@ final class SideRegistry implements AutoCloseable {
   }
 
   /** Stops a server and deletes its stored messages. */
-  void stop(Side side) throws IOException {
+  void stop(ComparedServer side) throws IOException {
     running.values().remove(side.broker());
     stop(side.broker());
   }
 
   /** Stops all servers except the given ones, and deletes their stored messages. */
-  void stopAllExcept(List<Side> kept) throws IOException {
+  void stopAllExcept(List<ComparedServer> kept) throws IOException {
     for (MeasuredBroker broker : new ArrayList<>(running.values())) {
       if (kept.stream().noneMatch(side -> side.broker().equals(broker))) {
         running.values().remove(broker);
@@ -220,7 +220,7 @@ final class SideRegistry implements AutoCloseable {
   private static void stop(MeasuredBroker broker) throws IOException {
     broker.close();
     try (Stream<Path> files = Files.walk(broker.directory())) {
-      for (Path file : files.filter(SideRegistry::isData).toList()) {
+      for (Path file : files.filter(ServerRegistry::isData).toList()) {
         Files.delete(file);
       }
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers the store of an interval join or window join, and adds the steps that pair its rows.
  */
-final class JoinSteps {
+final class JoinStepBuilder {
   private final JoinRelType type;
   private final StoredColumns left;
   private final StoredColumns right;
@@ -36,7 +36,7 @@ final class JoinSteps {
    */
   private final Map<String, JoinCondition.Equality> keys = new TreeMap<>();
 
-  JoinSteps(
+  JoinStepBuilder(
       Join join,
       JoinCondition condition,
       StoredColumns left,
