@@ -34,8 +34,12 @@ public enum TrafficMetric {
   CLIENTS,
   /** gRPC calls that have no response yet, without long polls. */
   CALLS_IN_FLIGHT,
-  PULLS_WAITING,
+
+  /** Long polls of gRPC and HTTP consumers that wait for messages. */
   RECEIVES_WAITING,
+
+  /** Long polls of remoting clients, such as pulls and pops, that have no response yet. */
+  PULLS_WAITING,
   /** Messages whose leases the server renews for their consumers. */
   MESSAGES_HELD,
   /** Bytes of responses that clients have not read yet. */
