@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The bytes that docs/formats/devices.md describes. Stores have them: they never change. */
+/**
+ * The stored formats that docs/formats/devices.md describes. Existing stores contain these bytes,
+ * so they must never change.
+ */
 final class FormatTest {
 
   private static final PublishProperties EXTRAS =

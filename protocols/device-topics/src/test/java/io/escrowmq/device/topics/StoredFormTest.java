@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of other protocols, whatever they have. */
+/** Converts messages of other protocols, with arbitrary properties, to device messages. */
 final class StoredFormTest {
 
   static final InetSocketAddress ADDRESS =
@@ -52,7 +52,8 @@ final class StoredFormTest {
   }
 
   /**
-   * Any bytes as envelope, tag, property and packed body give a message that every client takes.
+   * Checks that arbitrary bytes as envelope, tag, property and compressed body give a message that
+   * every client accepts.
    */
   static void check(byte[] bytes) {
     byte[] some = Arrays.copyOf(bytes, Math.min(bytes.length, 2_000));

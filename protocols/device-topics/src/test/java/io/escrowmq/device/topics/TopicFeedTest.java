@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Which pages are read for sessions that are behind. */
+/** The order in which the catch-up reader reads pages for lagging sessions. */
 final class TopicFeedTest {
 
   private static final int PAGE = 1_000;
   private static final long HEAD = 100 * PAGE;
 
-  /** Where each page begins until all are level; who is on a page goes to its end. */
+  /**
+   * Returns the start of each page that is read until all sessions have caught up. A session within
+   * a page advances to the page's end.
+   */
   private static List<Long> starts(long... behind) {
     TopicFeed feed = new TopicFeed("a", "a", new QueueOffsets(HEAD));
     List<Long> starts = new ArrayList<>();

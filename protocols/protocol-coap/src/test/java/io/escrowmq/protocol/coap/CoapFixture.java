@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** A real broker over a store in memory, behind this protocol's listener. */
+/** A real broker with an in-memory store, and a CoAP listener. */
 final class CoapFixture implements AutoCloseable {
 
   static final Login ANN = new Login("ann", "secret-of-ann");

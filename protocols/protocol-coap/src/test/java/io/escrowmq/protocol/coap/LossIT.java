@@ -31,10 +31,10 @@ import org.eclipse.californium.core.coap.Response;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** A tenth of the datagrams is dropped, either way. */
+/** CoAP over a network that drops a tenth of the datagrams in each direction. */
 final class LossIT {
 
-  /** Passes one client's datagrams on, and the answers back. */
+  /** A lossy UDP proxy between one client and the server. */
   private static final class LossyWay implements AutoCloseable {
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final AtomicInteger dropped = new AtomicInteger();

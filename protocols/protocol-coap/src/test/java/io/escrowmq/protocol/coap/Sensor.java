@@ -26,7 +26,10 @@ import org.eclipse.californium.scandium.config.DtlsConfig;
 import org.eclipse.californium.scandium.config.DtlsConnectorConfig;
 import org.eclipse.californium.scandium.dtls.pskstore.AdvancedSinglePskStore;
 
-/** Californium's client, on a port of its own. It repeats soon, and gives up after some seconds. */
+/**
+ * A Californium client with its own port, short retransmission intervals and a timeout of some
+ * seconds.
+ */
 final class Sensor implements AutoCloseable {
 
   private final InetSocketAddress server;
@@ -63,7 +66,7 @@ final class Sensor implements AutoCloseable {
     endpoint.start();
   }
 
-  /** Not sent yet; the path has its query. */
+  /** Creates a request without sending it. The path may include a query. */
   Request request(CoAP.Code method, String path) {
     return new Request(method).setURI(scheme + "://127.0.0.1:" + server.getPort() + "/" + path);
   }
@@ -96,7 +99,7 @@ final class Sensor implements AutoCloseable {
     return ask(request);
   }
 
-  /** Every answer comes to the inbox, as its code and its text. */
+  /** Observes a path, and adds the code and text of each notification to the queue. */
   CoapObserveRelation observe(String path, BlockingQueue<String> inbox) {
     return new CoapClient()
         .setEndpoint(endpoint)

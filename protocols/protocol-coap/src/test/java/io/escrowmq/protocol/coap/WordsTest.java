@@ -8,10 +8,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Receipts and queries are all that this module decodes by itself. */
+/** The parsers of receipts and queries, the only input that Californium does not parse. */
 final class WordsTest {
 
-  /** Either it is understood, or it is refused with a reason. */
+  /** Checks that the text is either parsed or rejected with a reason. */
   static void check(String text) {
     List<String> parts = List.of(text.split("/", -1));
     List<Runnable> readers =

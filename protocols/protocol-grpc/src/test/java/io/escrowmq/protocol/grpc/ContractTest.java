@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Our definition of the protocol against the published one, which is loaded apart. */
+/**
+ * Compares this module's protobuf definition with the published one, which a separate class loader
+ * loads.
+ */
 final class ContractTest {
 
   private static final Path PUBLISHED = Path.of("target", "published");
@@ -46,7 +49,9 @@ final class ContractTest {
     assertThat(compared(own)).isEqualTo(compared(published));
   }
 
-  /** Without what only tells compilers how to name their output, and the order of imports. */
+  /**
+   * Normalizes a file: removes the options for code generators, and ignores the order of imports.
+   */
   private static FileDescriptorProto compared(FileDescriptorProto file) {
     FileDescriptorProto.Builder plain = file.toBuilder().clearOptions().clearDependency();
     plain

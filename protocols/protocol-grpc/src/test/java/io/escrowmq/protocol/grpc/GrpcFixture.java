@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A real broker over a store in memory, behind this protocol's listener. */
+/** A real broker with an in-memory store, and a gRPC listener. */
 final class GrpcFixture implements AutoCloseable {
 
   private static final Map<String, String> OPTIONS = Map.of("port", "0", "event-loops", "1");
@@ -56,7 +56,7 @@ final class GrpcFixture implements AutoCloseable {
     return new GrpcFixture(BrokerSettings.DEFAULT, Map.of());
   }
 
-  /** Another listener, behind which there is nobody but who knows where topics are. */
+  /** Starts a second listener that is only a name server: it has routes, but no broker. */
   ProtocolServer nameServer() {
     return nameServer(Map.of());
   }

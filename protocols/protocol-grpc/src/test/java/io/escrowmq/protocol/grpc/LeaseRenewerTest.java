@@ -40,7 +40,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a push consumer's messages while it works, and when it is gone. */
+/**
+ * The leases of a push consumer are renewed while the consumer is alive, and end when it is gone.
+ */
 final class LeaseRenewerTest {
 
   private static final QueueId QUEUE = new QueueId("t", 0);
@@ -48,7 +50,7 @@ final class LeaseRenewerTest {
 
   private final ManualTimeSource time = new ManualTimeSource();
 
-  /** Each hold as {@code offsets for milliseconds}. */
+  /** Each call that set a lease, as {@code offsets for milliseconds}. */
   private final List<String> holds = new ArrayList<>();
 
   private final GrpcListenerContext node =
@@ -79,7 +81,7 @@ final class LeaseRenewerTest {
           new Metadata(),
           new CallMemoryTracker(node));
 
-  /** Services behind which there are only leases. */
+  /** Returns a fake of the broker's services that implements only the leases. */
   private Object proxyOf(Class<?> type) {
     return Proxy.newProxyInstance(
         type.getClassLoader(),
@@ -109,7 +111,7 @@ final class LeaseRenewerTest {
     }
   }
 
-  /** The stream of a client that never says anything. */
+  /** The telemetry stream of a client that sends no commands. */
   private static final class SilentStream extends ServerCall<TelemetryCommand, TelemetryCommand> {
     @Override
     public void request(int messages) {}

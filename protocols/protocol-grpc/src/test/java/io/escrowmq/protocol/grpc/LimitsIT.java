@@ -47,7 +47,7 @@ import java.util.stream.IntStream;
 import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.Test;
 
-/** What clients cannot do to the server, and how it stops. */
+/** The limits on requests and memory, and the shutdown of the listener. */
 final class LimitsIT {
 
   private static GrpcFixture with(String... options) {
@@ -85,7 +85,7 @@ final class LimitsIT {
     }
   }
 
-  /** However it is packed, and whatever is asked: as much as the server may hold of it counts. */
+  /** The size limit applies to the decompressed request, for every method. */
   @Test
   void aRequestThatUnpacksToTooMuchIsRefused() throws Exception {
     try (GrpcFixture fixture = with("max-frame-size", "64KB");
@@ -109,7 +109,7 @@ final class LimitsIT {
     }
   }
 
-  /** Two bytes can stand for an object of a hundred. */
+  /** Two bytes on the wire can become an object of a hundred bytes. */
   @Test
   void aRequestOfManySmallPartsIsRefused() {
     try (GrpcFixture fixture = with();
@@ -135,7 +135,7 @@ final class LimitsIT {
     }
   }
 
-  /** Clients of the remoting protocol pack with zlib, which not all of this one can read. */
+  /** Remoting clients compress with zlib, which not every gRPC client can read. */
   @Test
   void aStoredBodyIsUnpackedOnlyIfItStaysOfUsualLength() throws Exception {
     try (GrpcFixture fixture = with();
@@ -164,7 +164,9 @@ final class LimitsIT {
     }
   }
 
-  /** One request always fits, so that a small setting does not shut everybody out. */
+  /**
+   * A single request may exceed the memory limit, so that a small limit does not block all clients.
+   */
   @Test
   void aRequestWithoutRoomIsRefusedAsOverload() {
     try (GrpcFixture fixture = with("max-unfinished-size", "100KB");
@@ -223,7 +225,10 @@ final class LimitsIT {
     }
   }
 
-  /** As push consumers do; a connection takes calls for a moment after it was told to end. */
+  /**
+   * Push consumers poll again immediately, and a connection still accepts calls for a moment after
+   * the shutdown has begun.
+   */
   @Test
   void whoeverAsksAgainAtOnceDoesNotHoldUpTheStop() throws Exception {
     int asking = 50;

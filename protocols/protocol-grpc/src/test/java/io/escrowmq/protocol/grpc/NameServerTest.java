@@ -23,9 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the official clients ask where they were told to begin, when there are brokers elsewhere
- * only. Read in their sources (August 2026): all ask for routes there, Go for assignments, Java, C#
- * and Node.js recall messages, Rust keeps a stream, says goodbye and sends heartbeats.
+ * The calls that official clients make to their configured endpoint when that endpoint is only a
+ * name server. According to their sources (August 2026), all query routes there; Go queries
+ * assignments; Java, C# and Node.js recall messages; and Rust keeps a telemetry stream, and sends
+ * heartbeats and its termination notice.
  */
 final class NameServerTest {
 

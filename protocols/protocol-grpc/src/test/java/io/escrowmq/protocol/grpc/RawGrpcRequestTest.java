@@ -43,7 +43,10 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** Requests mean what the library makes of them, packed or not; broken ones are refused. */
+/**
+ * A request, compressed or not, is parsed as the protobuf library parses it. Malformed requests are
+ * rejected.
+ */
 final class RawGrpcRequestTest {
 
   private static final int MAX_BYTES = 64 * 1024;
@@ -160,7 +163,7 @@ final class RawGrpcRequestTest {
     };
   }
 
-  /** As they are on the wire: a list of numbers is one. */
+  /** Counts the values as they appear on the wire, where a packed list of numbers is one value. */
   private static int values(Message message) {
     int values = 0;
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
@@ -187,7 +190,9 @@ final class RawGrpcRequestTest {
     begun(node).requireRoom();
   }
 
-  /** A stream is ended by another thread, which may come after the one that reads. */
+  /**
+   * Another thread ends a rejected call, so the request may be parsed before the call has ended.
+   */
   @Test
   void aRequestThatWasRefusedOnItsWayIsNotRead() {
     memory.inboundWireSize(MAX_BYTES + 1);

@@ -26,8 +26,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each call as each kind of user, against the table that administrators read. Telemetry is missing:
- * what a client says there about its group needs what its heartbeat needs.
+ * Makes each call as each kind of user, and compares the results with the permission table of the
+ * manual. Telemetry is omitted, because it needs the same permissions as a heartbeat.
  */
 final class RightsTableTest {
 
@@ -93,7 +93,7 @@ final class RightsTableTest {
         .getCode();
   }
 
-  /** A request with everything that a right may be asked for. */
+  /** Returns a request with every field for which a permission may be checked. */
   private static Message filled(Message kind, WireClient admin) {
     Message.Builder request = kind.newBuilderForType();
     for (FieldDescriptor field : kind.getDescriptorForType().getFields()) {

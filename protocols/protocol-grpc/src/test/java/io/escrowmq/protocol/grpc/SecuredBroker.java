@@ -20,7 +20,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A broker that asks who its clients are; the secret of each user is {@code secret-of-} its name.
+ * A broker that requires authentication. The secret of each user is {@code secret-of-} followed by
+ * the name.
  */
 final class SecuredBroker {
 
@@ -59,7 +60,10 @@ final class SecuredBroker {
     fixture.broker.authority().acls().put(new Acl(name, entries, List.of()));
   }
 
-  /** All that is allowed on the resource at this place, as one entry for it would be replaced. */
+  /**
+   * Returns all actions that are listed for the resource at this index, because a second entry for
+   * a resource would replace the first.
+   */
   private static Set<Action> actions(String[] rights, int at) {
     Set<Action> actions = new java.util.HashSet<>();
     for (int i = 0; i < rights.length; i += 2) {

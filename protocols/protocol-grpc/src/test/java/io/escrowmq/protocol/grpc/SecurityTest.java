@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The same users and rights as those of every other protocol. */
+/** gRPC enforces the same users and permissions as the other protocols. */
 final class SecurityTest {
 
   private final SecuredBroker secured = new SecuredBroker();

@@ -35,7 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams of clients: settings, questions about transactions, and what a client's end changes. */
+/** Telemetry streams: settings, check-backs, and the effects of a client's disconnect. */
 final class StreamIT {
 
   private final GrpcFixture fixture =
@@ -87,7 +87,10 @@ final class StreamIT {
     assertThat(fixture.broker.groups().members("g")).containsExactly("c");
   }
 
-  /** The client for Node.js: without a rule it gives an ordered message up at its first failure. */
+  /**
+   * Without an exponential backoff, the Node.js client gives up on an ordered message at its first
+   * failure.
+   */
   @Test
   void aClientThatReadsNoListOfDelaysIsToldARule() throws Exception {
     Settings.Builder asked = consuming(ClientType.PUSH_CONSUMER, "g", "t").toBuilder();
@@ -179,7 +182,7 @@ final class StreamIT {
         .untilAsserted(() -> assertThat(fixture.broker.groups().members("g")).isEmpty());
   }
 
-  /** As the clients for Go and C#, which open no other stream soon. */
+  /** The Go and C# clients do not reopen a lost stream promptly. */
   @Test
   void aConsumerThatLostItsStreamGoesOnByItsHeartbeats() throws Exception {
     HeartbeatRequest beat = HeartbeatRequest.newBuilder().setGroup(named("g")).build();

@@ -42,10 +42,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A client of this protocol, call by call. */
+/** A test client that makes single gRPC calls. */
 final class WireClient implements AutoCloseable {
 
-  /** How long anything may take that should happen at once. */
+  /** The timeout for events that should happen immediately. */
   static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   final ManagedChannel channel;
@@ -105,7 +105,7 @@ final class WireClient implements AutoCloseable {
         .setLongPollingTimeout(ProtobufTimes.duration(40_000));
   }
 
-  /** The messages, after the status that came first. */
+  /** Receives messages, and ignores the other parts of the response. */
   List<Message> receive(ReceiveMessageRequest.Builder request) {
     List<Message> got = new ArrayList<>();
     calls()
@@ -138,7 +138,7 @@ final class WireClient implements AutoCloseable {
     return messages.stream().map(message -> message.getBody().toStringUtf8()).toList();
   }
 
-  /** A message whose body is packed as clients of this protocol do. */
+  /** Returns a message whose body is compressed with gzip, as gRPC clients compress it. */
   Message.Builder packed(String topic, byte[] body) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (GZIPOutputStream zip = new GZIPOutputStream(out)) {
@@ -149,12 +149,12 @@ final class WireClient implements AutoCloseable {
     return message;
   }
 
-  /** A stream for settings and questions. */
+  /** Opens a telemetry stream, and sends the settings. */
   Stream telemetry(Settings settings) {
     return telemetry("identity", settings);
   }
 
-  /** The same, whose requests are packed in this way. */
+  /** Opens a telemetry stream whose requests use the given compression. */
   Stream telemetry(String compression, Settings settings) {
     Stream stream = new Stream();
     stream.out =
@@ -185,7 +185,7 @@ final class WireClient implements AutoCloseable {
     return settings.build();
   }
 
-  /** What the server said, in order. */
+  /** A telemetry stream, which records the server's commands in order. */
   static final class Stream implements StreamObserver<TelemetryCommand> {
     private final BlockingQueue<TelemetryCommand> commands = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> ends = new LinkedBlockingQueue<>();
@@ -195,12 +195,12 @@ final class WireClient implements AutoCloseable {
       out.onNext(TelemetryCommand.newBuilder().setSettings(settings).build());
     }
 
-    /** The client has nothing more to say. */
+    /** Half-closes the stream. */
     void finish() {
       out.onCompleted();
     }
 
-    /** The stream breaks, and nothing else does. */
+    /** Cancels the stream, and keeps the connection open. */
     void lose() {
       ((ClientCallStreamObserver<TelemetryCommand>) out).cancel("lost", null);
     }

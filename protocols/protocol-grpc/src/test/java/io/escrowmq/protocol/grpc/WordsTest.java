@@ -21,7 +21,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** What clients give back as they got it, and what they pack: read as it was meant, or refused. */
+/** Handles, ids and compressed data from clients are either parsed correctly or rejected. */
 final class WordsTest {
 
   private static final int MAX_BYTES = 10_000;

@@ -13,7 +13,10 @@ final class AlibabaNodeSdkIT {
 
   private static final Path PROGRAM = Path.of("src", "test", "node", "client.js").toAbsolutePath();
 
-  /** {@code ./mq test} shows the line at its end. */
+  /**
+   * Skips the test if the Node.js packages are missing, and prints a line that {@code ./mq test}
+   * shows in its summary.
+   */
   private static void leaveOutWithoutPackages() {
     if (!Files.exists(PROGRAM.resolveSibling("node_modules").resolve(".package-lock.json"))) {
       String missing = "npm, and npm ci in protocols/protocol-http/src/test/node";

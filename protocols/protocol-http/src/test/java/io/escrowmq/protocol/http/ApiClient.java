@@ -17,7 +17,7 @@ import java.util.Base64;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Requests of one user, as the JDK's client makes them. */
+/** Sends the requests of one user with the JDK's HTTP client. */
 final class ApiClient {
 
   static final JsonMapper JSON = new JsonMapper();
@@ -39,7 +39,7 @@ final class ApiClient {
         PLAIN, "http://" + address.getHostString() + ":" + address.getPort() + "/api/v1/", "");
   }
 
-  /** The same over TLS, with a client that trusts the server. */
+  /** Returns a copy that uses TLS, with an HTTP client that trusts the server. */
   ApiClient over(HttpClient trusting) {
     return new ApiClient(trusting, server.replace("http://", "https://"), authorization);
   }
@@ -58,7 +58,7 @@ final class ApiClient {
     return new ApiClient(http, server, "Basic " + pair);
   }
 
-  /** What the server said. */
+  /** A response of the server. */
   record Reply(int status, JsonNode json, HttpHeaders headers, HttpClient.Version version) {
 
     String text(String member) {
@@ -112,7 +112,7 @@ final class ApiClient {
     return raw(path, json.getBytes(UTF_8), "Content-Type", "application/json");
   }
 
-  /** The same; a refusal is an exception with what the server said. */
+  /** Sends JSON, and throws an exception with the server's response if the request is rejected. */
   JsonNode done(String path, Object value) throws IOException, InterruptedException {
     return accepted(raw(path, JSON.writeValueAsBytes(value)));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients do with connections, on purpose or not. */
+/** HTTP/1.1 connections: malformed, pipelined, slow and abandoned requests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConnectionIT {
 
@@ -43,15 +43,18 @@ final class ConnectionIT {
     return Awaitility.await().atMost(Duration.ofMillis(AWAIT_TIMEOUT_MS));
   }
 
-  /** Says it on a connection of its own, and returns all that comes until the server hangs up. */
+  /**
+   * Sends the text on a new connection, and returns everything that arrives until the server
+   * closes.
+   */
   private String say(String text) throws IOException {
     return say(text, false);
   }
 
   /**
-   * The same.
+   * Like {@link #say(String)}.
    *
-   * @param last whether the client ends its direction of the connection behind it
+   * @param last whether the client shuts down its output after the text
    */
   private String say(String text, boolean last) throws IOException {
     return say(fixture, text, last);
@@ -73,7 +76,7 @@ final class ConnectionIT {
     return "POST /api/v1/messages?topic=" + topic + " HTTP/1.1\r\nHost: localhost\r\n";
   }
 
-  /** What a consumer sends. */
+  /** Returns a receive request with the given JSON body. */
   private static byte[] receive(String wish) {
     String head = "POST /api/v1/groups/g/receive HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
     return (head + wish.length() + "\r\n\r\n" + wish).getBytes(ISO_8859_1);
@@ -114,7 +117,7 @@ final class ConnectionIT {
     assertThat(client.raw("messages?topic=t", new byte[10]).status()).isEqualTo(201);
   }
 
-  /** Who has to ask before he sends a body is told before he does. */
+  /** A client that expects 100 Continue is rejected before it sends an oversized body. */
   @Test
   void aClientMayAskFirst() throws IOException {
     String head = " HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: ";
@@ -125,7 +128,10 @@ final class ConnectionIT {
         .contains("HTTP/1.1 201");
   }
 
-  /** A refusal before the body ends the connection, and their SDK may then report only that. */
+  /**
+   * A rejection before the body closes the connection, and Alibaba's SDK may then report only the
+   * close.
+   */
   @Test
   void alibabasSdkIsRefusedAfterItsBody() throws IOException {
     String head = "POST /topics/t/messages HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n";
@@ -196,7 +202,10 @@ final class ConnectionIT {
     assertThat(received.json().path("messages").path(0).path("body").asString()).isEqualTo("hi!");
   }
 
-  /** What is packed would be stored as if it were the message, and its end is not known. */
+  /**
+   * The compressed bytes would be stored as the message, and the end of the body cannot be
+   * determined.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -219,7 +228,7 @@ final class ConnectionIT {
     assertThat(say("GET /api/v1/checks/g HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
   }
 
-  /** It has to be told that its connection goes on. */
+  /** An HTTP/1.0 client must be told that its connection stays open. */
   @Test
   void anOldClientMayKeepItsConnection() throws IOException {
     String request = "GET /api/v1/checks/g HTTP/1.0\r\n";
@@ -228,7 +237,7 @@ final class ConnectionIT {
         .satisfies(answers -> assertThat(answers.split("HTTP/1.1 200 ", -1)).hasSize(3));
   }
 
-  /** A page may send this without asking the server first. */
+  /** A web page may send these requests without a CORS preflight. */
   @Test
   void pagesOfOthersAreRefused() throws IOException {
     String request = "POST /api/v1/messages?topic=page HTTP/1.1\r\nConnection: close\r\n";
@@ -270,7 +279,10 @@ final class ConnectionIT {
     assertThat(other.json().path("messages").path(0).path("body").asString()).isEqualTo("second");
   }
 
-  /** Also where that takes longer than clients have that are still sending at the end. */
+  /**
+   * The response is complete even if reading it takes longer than the linger time of a closing
+   * connection.
+   */
   @Test
   void aSlowClientGetsAllOfItsLastAnswer() throws Exception {
     try (HttpFixture patient = HttpFixture.with(SHORT_TIMEOUT);
@@ -295,7 +307,7 @@ final class ConnectionIT {
     }
   }
 
-  /** Its answers would fill the memory. */
+  /** Otherwise the unread responses would fill the memory. */
   @Test
   void whoReadsNoAnswersIsAnsweredNoFurther() throws Exception {
     try (HttpFixture careful = HttpFixture.with(Map.of());
@@ -315,7 +327,7 @@ final class ConnectionIT {
     }
   }
 
-  /** As one that has lost its power. */
+  /** The client behaves like a host that has lost power. */
   @Test
   void aClientThatTakesNothingIsGivenUp() throws Exception {
     // The clock does not advance, so the server never finds the connection idle. Only the kernel

@@ -67,10 +67,11 @@ final class FrameRulesTest {
   }
 
   /**
-   * Something that clients send, and what the server has to make of it.
+   * Frames that a client sends, and the required reaction of the server.
    *
-   * @param section of RFC 9113, or of RFC 7541 with an H before it
-   * @param rounds frames that are sent together; the reaction is that to the last ones
+   * @param section the section of RFC 9113, or of RFC 7541 with the prefix H
+   * @param rounds groups of frames that are sent together; the reaction to the last group is
+   *     checked
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Rule(String section, String what, String reaction, byte[]... rounds) {
@@ -91,7 +92,7 @@ final class FrameRulesTest {
     return headers(0, stream, together(REQUEST, together(more)));
   }
 
-  /** The same without anything in it that was not said. */
+  /** Returns a request with only the given header fields. */
   private static byte[] bare(byte[]... block) {
     return headers(END_STREAM, 1, together(block));
   }
@@ -324,7 +325,7 @@ final class FrameRulesTest {
     return together(begun(1), frame(DATA, END_STREAM, 1, new byte[bytes]));
   }
 
-  /** A frame between the two that make a header block. */
+  /** Returns a header block of two frames, with another frame between them. */
   private static byte[] among(byte[] stranger) {
     return together(
         frame(HEADERS, END_STREAM, 1, REQUEST), stranger, frame(CONTINUATION, END_HEADERS, 1));
@@ -380,7 +381,7 @@ final class FrameRulesTest {
     }
   }
 
-  /** Section 8.1: a client that is told to send no more has its answer before that. */
+  /** Section 8.1: the response arrives before the reset that tells the client to stop sending. */
   @Test
   void aRefusalComesBeforeTheReset() throws Exception {
     try (FrameSocket socket = FrameSocket.open(fixture.address())) {

@@ -14,7 +14,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A client that speaks frames of HTTP/2, right and wrong ones. For one thread. */
+/** A client that sends raw HTTP/2 frames, valid or not. For one thread. */
 final class FrameSocket implements AutoCloseable {
 
   static final int DATA = 0;
@@ -34,7 +34,7 @@ final class FrameSocket implements AutoCloseable {
   static final int PADDED = 0x8;
   static final int WITH_PRIORITY = 0x20;
 
-  /** What no frame may be longer than, if nobody has said anything else. */
+  /** The default maximum frame size. */
   static final int MAX_BYTES = 16_384;
 
   static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
@@ -52,19 +52,19 @@ final class FrameSocket implements AutoCloseable {
     in = new DataInputStream(socket.getInputStream());
   }
 
-  /** One that has said nothing. */
+  /** Connects without sending anything. */
   static FrameSocket silent(InetSocketAddress address) throws IOException {
     return new FrameSocket(address);
   }
 
-  /** One that has begun as it should. */
+  /** Connects, and sends the connection preface. */
   static FrameSocket open(InetSocketAddress address) throws IOException {
     FrameSocket begun = new FrameSocket(address);
     begun.send(PREFACE, frame(SETTINGS, 0, 0));
     return begun;
   }
 
-  /** What came from the server. */
+  /** A frame from the server. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Frame(int type, int flags, int stream, byte[] payload) {
 
@@ -72,7 +72,7 @@ final class FrameSocket implements AutoCloseable {
       return (flags & flag) != 0;
     }
 
-    /** The name of the error in it. */
+    /** Returns the name of the frame's error code. */
     String error() {
       int code = ByteBuffer.wrap(payload).getInt(type == GOAWAY ? Integer.BYTES : 0);
       return Http2Error.valueOf(code).name();
@@ -174,8 +174,8 @@ final class FrameSocket implements AutoCloseable {
   }
 
   /**
-   * Sends frames and tells what comes of them: the error that the server reports, else {@code
-   * HEADERS} if it answers, else {@code nothing}. A server that says goodbye has to hang up.
+   * Sends frames, and returns the server's reaction: the name of an error, {@code HEADERS} for a
+   * response, or {@code nothing}. After a GOAWAY, the server must close the connection.
    */
   String reaction(byte[] frames) throws IOException {
     pings++;
@@ -198,7 +198,7 @@ final class FrameSocket implements AutoCloseable {
     return reaction;
   }
 
-  /** Waits until the server has hung up. */
+  /** Waits until the server has closed the connection. */
   private void awaitEnd() throws IOException {
     try {
       long _ = in.transferTo(OutputStream.nullOutputStream());

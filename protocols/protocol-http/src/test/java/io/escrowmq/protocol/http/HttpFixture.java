@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A real broker over a store in memory, behind this protocol's listener. */
+/** A real broker with an in-memory store, and an HTTP listener. */
 final class HttpFixture implements AutoCloseable {
 
   final MessageBroker broker;
@@ -70,12 +70,15 @@ final class HttpFixture implements AutoCloseable {
     return new HttpFixture(BrokerSettings.DEFAULT, options, time);
   }
 
-  /** One that asks for users, and knows an administrator {@code ann} with {@code secret-of-ann}. */
+  /**
+   * Starts a server that requires authentication, and has the administrator {@code ann} with the
+   * secret {@code secret-of-ann}.
+   */
   static HttpFixture withUsers() {
     return withUsers(TimeSource.system());
   }
 
-  /** The same with the given clock. */
+  /** Like {@link #withUsers()}, with the given clock. */
   static HttpFixture withUsers(TimeSource time) {
     User ann = named("ann", User.Type.SUPER);
     return new HttpFixture(
@@ -88,7 +91,7 @@ final class HttpFixture implements AutoCloseable {
     return new User(name, new Secret("secret-of-" + name), type, User.Status.ENABLED);
   }
 
-  /** Adds a user who may do this to the topic {@code t} and the group {@code g}. */
+  /** Adds a user with these permissions on the topic {@code t} and the group {@code g}. */
   ApiClient user(String name, Action... actions) {
     broker.authority().users().create(named(name, User.Type.NORMAL));
     if (actions.length > 0) {

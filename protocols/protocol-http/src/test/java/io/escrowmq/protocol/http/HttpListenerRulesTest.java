@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the listener does where nobody said anything about it. */
+/** The defaults of the HTTP listener when no HTTP setting is given. */
 final class HttpListenerRulesTest {
 
   private static Map<String, String> options(

@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
-/** This protocol as the kit sees it. */
+/** Describes the HTTP protocol to the contract kit. */
 record HttpUnderTest() implements ProtocolUnderTest {
 
   private static final String GROUP = "http-senders";
@@ -50,7 +50,9 @@ record HttpUnderTest() implements ProtocolUnderTest {
     return new HttpSender(client(server, login));
   }
 
-  /** Describes messages in the address if they are short, else in JSON. */
+  /**
+   * Sends the attributes of a message as query parameters if they are short, and otherwise as JSON.
+   */
   private record HttpSender(ApiClient client) implements Sender {
 
     @Override
@@ -177,7 +179,7 @@ record HttpUnderTest() implements ProtocolUnderTest {
     return json;
   }
 
-  /** What a consumer got. */
+  /** Converts a received message from JSON. */
   static PlainMessage message(JsonNode json) {
     List<String> keys = new ArrayList<>();
     json.path("keys").forEach(key -> keys.add(key.asString()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
-/** Sends that clients repeat, with the key by which the server knows them again. */
+/** Retried sends with an idempotency key are stored once. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class IdempotencyKeyHeaderTest {
 

@@ -68,7 +68,9 @@ final class ManualTest {
     return client.raw(path, request.group("body").getBytes(UTF_8), headers);
   }
 
-  /** What the reader has by then: messages, and a transaction that is still open. */
+  /**
+   * Creates the state that the manual assumes at this request: messages, and an open transaction.
+   */
   private void prepare(ApiClient client, String request) throws Exception {
     if (request.contains("R1") && receipts.isEmpty()) {
       for (int i = 0; i < 10; i++) {

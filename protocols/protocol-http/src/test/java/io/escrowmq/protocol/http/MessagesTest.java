@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
-/** Sending, receiving, and words about messages, as the manual shows them. */
+/** Sending, receiving and acknowledging messages, as the manual shows them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MessagesTest {
 
@@ -151,7 +151,7 @@ final class MessagesTest {
         .isEqualTo("FILTER_INVALID");
   }
 
-  /** As RocketMQ's clients do with long bodies. */
+  /** RocketMQ's clients compress large bodies. */
   @Test
   void whatWasCompressedIsUnpackedIfItCanBe() throws Exception {
     ByteArrayOutputStream zlib = new ByteArrayOutputStream();

@@ -11,12 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each route as each kind of user, against the table that administrators read. */
+/**
+ * Calls each route as each kind of user, and compares the results with the permission table of the
+ * manual.
+ */
 final class RightsTableTest {
 
   private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
 
-  /** What is wrong with it is told to those who may ask: else the answer would not end. */
+  /**
+   * A query with an invalid filter. An authorized user gets an error for it instead of an endless
+   * stream.
+   */
   private static final String NO_FILTER = "?topic=t&filterType=SQL92&filter=a+%3E";
 
   private static final String RECEIPT = "{\"receipts\":[\"RECEIPT\"]}";
@@ -25,7 +31,7 @@ final class RightsTableTest {
   private static final String XML_RECEIPT =
       "<ReceiptHandles><ReceiptHandle>RECEIPT</ReceiptHandle></ReceiptHandles>";
 
-  /** What is sent to a route, with names for what has to be there. */
+  /** A request to a route, with placeholders for objects that must exist. */
   private record Attempt(String route, String path, String json) {}
 
   private static final List<Attempt> ATTEMPTS =
@@ -114,7 +120,7 @@ final class RightsTableTest {
     return user.call(method, path, BodyPublishers.ofByteArray(json.getBytes(UTF_8))).status();
   }
 
-  /** A transaction that nobody has decided. */
+  /** Opens a transaction. */
   private String open(ApiClient admin) throws Exception {
     transactions++;
     String id =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
-/** Messages that the server pushes, as far as the consumer has room. */
+/** Server-sent events, and their flow control. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ServerSentEventsTest {
 
@@ -33,7 +33,7 @@ final class ServerSentEventsTest {
     fixture.close();
   }
 
-  /** A consumer that notes what comes, until it is closed. */
+  /** A consumer that records the events until it is closed. */
   private static final class Listener implements AutoCloseable {
 
     final List<JsonNode> messages = new CopyOnWriteArrayList<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
-/** A consumer that hears and answers on one connection. */
+/** Consumers that receive and acknowledge messages on one WebSocket. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SocketIT {
 
@@ -45,7 +45,7 @@ final class SocketIT {
     fixture.close();
   }
 
-  /** Notes what comes. */
+  /** Records the received JSON frames and the close status. */
   private static final class RecordingListener implements WebSocket.Listener {
 
     final List<JsonNode> received = new CopyOnWriteArrayList<>();
@@ -119,7 +119,7 @@ final class SocketIT {
         .isEqualTo(WebSocket.NORMAL_CLOSURE);
   }
 
-  /** Its pongs would fill the memory. */
+  /** Otherwise the unread pongs would fill the memory. */
   @Test
   void whoPingsAndReadsNothingIsReadNoFurther() throws Exception {
     assertThat(client.raw("messages?topic=ping", new byte[1]).status()).isEqualTo(201);
@@ -155,7 +155,7 @@ final class SocketIT {
     }
   }
 
-  /** The longest ones, masked with zeros. */
+  /** Returns ping frames of the maximum length, masked with zeros. */
   private static ByteBuffer pings(int count) {
     ByteBuffer pings = ByteBuffer.allocate(count * (6 + 125));
     for (int i = 0; i < count; i++) {
@@ -164,7 +164,10 @@ final class SocketIT {
     return pings.flip();
   }
 
-  /** Writes again and again, as long as the socket takes it at once. */
+  /**
+   * Writes the buffer repeatedly until the socket would block, and returns the number of bytes
+   * written.
+   */
   private static int writeUntilBlocked(ByteBuffer endless, SocketChannel socket)
       throws IOException {
     int all = 0;

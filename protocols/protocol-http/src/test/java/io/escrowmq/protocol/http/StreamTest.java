@@ -42,8 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection as a stream of bytes: whatever comes, nothing breaks and no memory is lost, and the
- * answers are the same in whatever pieces it comes.
+ * Feeds arbitrary bytes to a connection. No input may cause an internal error or leak a buffer, and
+ * the responses must not depend on how the input is split.
  */
 final class StreamTest {
 
@@ -77,7 +77,10 @@ final class StreamTest {
     return HttpRoutes.of(node, new ReceiveRoutes(node), new PushRoutes(node));
   }
 
-  /** His requests are read and then refused, so the store stays empty and nothing waits. */
+  /**
+   * Returns a caller without permissions. Its requests are parsed and then rejected, so the store
+   * stays empty and nothing waits.
+   */
   private static HttpCaller withoutRights() {
     ApiClient _ = WITH_USERS.user("bob");
     BrokerServices services = WITH_USERS.context.services();
@@ -89,7 +92,7 @@ final class StreamTest {
     return new HttpCaller(WITH_USERS.address(), "", Optional.of(bob), services.as(bob), () -> true);
   }
 
-  /** Says what it was asked. */
+  /** A route handler that echoes the request. */
   private static CompletionStage<RouteResponse> echo(RoutedRequest request, ByteBuffer body) {
     String text = ISO_8859_1.decode(body).toString();
     return CompletableFuture.completedFuture(
@@ -148,7 +151,9 @@ final class StreamTest {
     return answers.toString();
   }
 
-  /** The log tells of internal errors: an answer may repeat whatever the client has said. */
+  /**
+   * Internal errors are detected in the log, because a response may quote any text of the client.
+   */
   @FuzzTest(maxDuration = "60s")
   void connection(byte[] bytes) {
     Logger problems = (Logger) LoggerFactory.getLogger(ProblemResponses.class);
@@ -164,7 +169,7 @@ final class StreamTest {
     Assertions.assertEquals(List.of(), logged.list);
   }
 
-  /** Such as comes behind the preface and the first settings. */
+  /** Fuzzes the HTTP/2 frames after the preface and the first settings. */
   @FuzzTest(maxDuration = "60s")
   void frames(byte[] bytes) {
     connection(
@@ -172,7 +177,7 @@ final class StreamTest {
             FrameSocket.PREFACE, FrameSocket.frame(FrameSocket.SETTINGS, 0, 0), bytes));
   }
 
-  /** What stands between the method and the version. */
+  /** Fuzzes the request target. */
   @FuzzTest(maxDuration = "60s")
   void address(byte[] bytes) {
     connection(
@@ -251,7 +256,7 @@ final class StreamTest {
     }
   }
 
-  /** What a consumer says on its socket. */
+  /** Fuzzes the commands on a WebSocket. */
   @FuzzTest(maxDuration = "60s")
   void words(byte[] bytes) {
     HttpCaller caller =

@@ -27,7 +27,7 @@ import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** What clients write is read as it was meant, or refused. */
+/** Input from clients is either parsed correctly or rejected. */
 final class WordsTest {
 
   private static final long NOW_MS = 1_000_000;
@@ -77,7 +77,7 @@ final class WordsTest {
     }
   }
 
-  /** As curl does, which sends the address as it was typed. */
+  /** Curl sends non-ASCII characters in a URL without percent-encoding. */
   @Test
   void bytesBeyondAsciiAreUtf8() {
     String typed = new String("tag=größe&key=注文".getBytes(UTF_8), ISO_8859_1);
@@ -102,7 +102,7 @@ final class WordsTest {
     }
   }
 
-  /** They would take many times the memory of the request. */
+  /** A body of many small JSON tokens would take many times its size in memory. */
   @Test
   void jsonHasSoManyParts() {
     byte[] numbers = ("[" + "0,".repeat(1_000_000) + "0]").getBytes(UTF_8);
@@ -111,7 +111,7 @@ final class WordsTest {
         .hasMessageContaining("1000000");
   }
 
-  /** A few bytes that become gigabytes are handed over as they are. */
+  /** A body that would expand beyond the limit of a response is delivered compressed. */
   @Test
   void anAnswerHasRoomForSoMuchThatWasPacked() throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();

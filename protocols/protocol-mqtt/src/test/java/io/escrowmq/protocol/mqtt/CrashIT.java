@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The protocol ends at any moment, and another one finds its rows. Real kills are in crash-tests.
+ * The MQTT server crashes at an arbitrary moment, and a new one recovers the stored sessions. Tests
+ * that kill a process are in crash-tests.
  */
 final class CrashIT {
 

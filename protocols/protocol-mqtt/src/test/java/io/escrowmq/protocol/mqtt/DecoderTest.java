@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Packets however their bytes come, and bytes that are no packets. */
+/** The decoder, with packets that are split at any byte and with malformed input. */
 final class DecoderTest {
 
   private static byte[] conversation(int level) {
@@ -43,7 +43,7 @@ final class DecoderTest {
         PacketBytes.packet(0xE0));
   }
 
-  /** What the decoder makes of bytes that come in pieces which end at these places. */
+  /** Decodes bytes that arrive in pieces, which end at the given offsets. */
   private static List<Object> decode(byte[] bytes, IntStream ends) {
     EmbeddedChannel channel = new EmbeddedChannel(new PacketDecoder(1 << 16));
     int from = 0;
@@ -83,7 +83,10 @@ final class DecoderTest {
     }
   }
 
-  /** Nothing is thrown, pieces make no difference, and nothing follows what is broken. */
+  /**
+   * Checks that the decoder does not throw, gives the same result for any split, and emits nothing
+   * after a malformed packet.
+   */
   static void check(byte[] bytes) {
     List<Object> whole = decode(bytes, IntStream.empty());
 

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the server keeps for a connection that does not get on is counted, and has a limit. */
+/** The memory of stalled connections is counted and limited. */
 final class MemoryTest {
 
   @Test

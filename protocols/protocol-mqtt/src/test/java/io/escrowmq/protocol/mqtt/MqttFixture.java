@@ -64,14 +64,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A real broker over a store in memory, behind this protocol's listener, whose clock can leap. */
+/** A real broker with an in-memory store, and an MQTT listener whose clock a test can advance. */
 final class MqttFixture implements AutoCloseable {
 
   final MessageBroker broker;
   final InMemoryStorage storage;
   final SparseStorage sparse;
 
-  /** Makes every write of the protocol fail with this, while it is there. */
+  /** While set, every write of the MQTT server fails with this exception. */
   volatile @Nullable BrokerException trouble;
 
   /** The store refuses the next write of messages with this exception. */
@@ -128,7 +128,7 @@ final class MqttFixture implements AutoCloseable {
             true, count, usual.maxReconsumeTimes(), usual.delayLevels(), true));
   }
 
-  /** One that asks for users, and knows the administrator {@code ann}. */
+  /** Starts a server that requires authentication, and has the administrator {@code ann}. */
   static MqttFixture withUsers() {
     return withUsers(queues(1), Map.of());
   }
@@ -169,7 +169,7 @@ final class MqttFixture implements AutoCloseable {
                 CheckedBroker.context(context));
   }
 
-  /** The protocol's clock leaps. */
+  /** Advances only the clock of the MQTT server. */
   void later(Duration time) {
     aheadMs.addAndGet(time.toMillis());
   }
@@ -189,7 +189,10 @@ final class MqttFixture implements AutoCloseable {
     restartAhead(Duration.ZERO);
   }
 
-  /** The same with a clock that is wrong by so much: for the store, no time has passed. */
+  /**
+   * Restarts the MQTT server with a clock that is ahead by the given time, while no time passes for
+   * the store.
+   */
   void restartAhead(Duration time) {
     server.drain(Duration.ofSeconds(20));
     server.close();
@@ -197,7 +200,10 @@ final class MqttFixture implements AutoCloseable {
     start();
   }
 
-  /** From now on nothing of the protocol reaches the store, or is answered; another one starts. */
+  /**
+   * Simulates a crash: the running MQTT server can no longer write to the store or get results, and
+   * a new one starts.
+   */
   void crash() {
     life.end();
     Thread closing = Thread.ofVirtual().start(server::close);
@@ -217,7 +223,7 @@ final class MqttFixture implements AutoCloseable {
     return broker.operations().deviceAdmin();
   }
 
-  /** Has sent its CONNECT. */
+  /** Returns a client that has sent its CONNECT. */
   MqttTestClient greet(ConnectBuilder connectBuilder) {
     return closing(MqttTestClient.connect(address(), connectBuilder));
   }
@@ -233,7 +239,7 @@ final class MqttFixture implements AutoCloseable {
     return mqttTestClient;
   }
 
-  /** Any client of 5.0. */
+  /** Returns a connected MQTT 5.0 client. */
   MqttTestClient device() {
     return connect(ConnectBuilder.of(""));
   }
@@ -300,7 +306,7 @@ final class MqttFixture implements AutoCloseable {
     }
   }
 
-  /** The broker as one run of the protocol sees it. */
+  /** The broker's services for one MQTT server, from its start until its stop or crash. */
   private final class Life implements DeviceServices, DeviceRows {
 
     private final DeviceServices real;

@@ -23,7 +23,10 @@ final class ProgramsIT extends WithServer {
 
   private static final Path SCRIPT = Path.of("src", "test", "node", "client.js").toAbsolutePath();
 
-  /** {@code ./mq test} shows the line at its end. */
+  /**
+   * Skips the test if a program is missing, and prints a line that {@code ./mq test} shows in its
+   * summary.
+   */
   private static void leaveOutUnless(boolean there, String what, String needs) {
     if (!there) {
       System.out.println("left out: ProgramsIT (" + what + ") needs " + needs);

@@ -30,10 +30,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A server that passes connections on, in front of the broker of devices. */
+/** A server that relays connections to the broker that owns the device sessions. */
 final class RelayTest {
 
-  /** What the servers of a cluster know. */
+  /** A fake of the state that the servers of a cluster share. */
   private static final class Cluster implements DeviceCluster {
     volatile Optional<InetSocketAddress> address = Optional.empty();
     final Set<String> elsewhere = ConcurrentHashMap.newKeySet();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What outlives a connection. */
+/** Persistent sessions, which outlive their connections. */
 final class SessionTest extends WithServer {
 
   @ParameterizedTest

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** TLS and WebSockets on the port of plain connections. */
 final class TransportTest extends WithServer {
 
-  /** A WebSocket whose frames are written down. */
+  /** A WebSocket client that records the received frames. */
   private final class Page implements WebSocket.Listener, AutoCloseable {
     final BlockingQueue<Integer> bytes = new LinkedBlockingQueue<>();
     final CompletableFuture<Boolean> closed = new CompletableFuture<>();

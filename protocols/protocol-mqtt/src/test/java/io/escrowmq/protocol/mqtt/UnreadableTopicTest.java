@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A topic without the read permission gives out nothing, loses nothing, and holds up no other. */
+/**
+ * A topic without the read permission delivers no messages, loses none, and does not delay other
+ * topics.
+ */
 final class UnreadableTopicTest extends WithServer {
 
   private void shut(String topic) {

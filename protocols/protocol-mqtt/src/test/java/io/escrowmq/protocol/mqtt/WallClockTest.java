@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A wall clock that is set forward or back moves no expiry. */
+/** Setting the wall clock forward or back does not change when anything expires. */
 final class WallClockTest {
   @ParameterizedTest
   @ValueSource(ints = {-7, 7})

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What is sent for a client that vanishes. Each test ends with a message that comes after any will.
+ * Will messages of clients that disconnect unexpectedly. Each test ends with a marker message,
+ * which arrives after any will.
  */
 final class WillTest extends WithServer {
 

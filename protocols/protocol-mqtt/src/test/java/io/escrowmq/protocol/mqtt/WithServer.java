@@ -43,7 +43,10 @@ abstract class WithServer {
     return Stream.generate(() -> mqttTestClient.take().text()).limit(count).toList();
   }
 
-  /** The next thing is a DISCONNECT with this code, and the last. */
+  /**
+   * Asserts that the next packet is a DISCONNECT with this code, and that the connection then
+   * closes.
+   */
   static void assertEnds(MqttTestClient mqttTestClient, int code) {
     assertThat(mqttTestClient.expect(ServerPacket.DISCONNECT).code()).isEqualTo(code);
     assertThat(mqttTestClient.read()).isEmpty();

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Log lines about peers: few, whatever the peers do. */
+/** The number of log lines about peer faults is bounded, whatever the peers do. */
 final class PeerFaultLogTest {
   private final List<String> lines = new ArrayList<>();
   private final List<Runnable> periods = new ArrayList<>();

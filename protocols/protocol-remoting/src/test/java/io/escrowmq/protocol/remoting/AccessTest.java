@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in, and to what. */
+/** Authentication and permissions of remoting requests. */
 final class AccessTest {
   private static final int NO_PERMISSION = 16;
 
@@ -117,7 +117,10 @@ final class AccessTest {
     assertThat(queriedBy(401)).isEqualTo(NO_PERMISSION);
   }
 
-  /** What a client of this version gets that adds the flag of a query by id after signing. */
+  /**
+   * Returns the response code for a client of this version that adds the flag of a query by id
+   * after signing.
+   */
   private int queriedBy(int version) throws IOException {
     Map<String, String> query = new HashMap<>();
     query.putAll(Map.of("topic", "news", "key", "k", "maxNum", "1"));
@@ -173,7 +176,10 @@ final class AccessTest {
     forbidden(APP.call(client, 17, EveryRequest.fields()), "Create", "Topic:secret");
   }
 
-  /** Its group takes what is in its retry topic for messages of the topic that they name. */
+  /**
+   * A group treats a message in its retry topic as a message of the original topic that the message
+   * names.
+   */
   @Test
   void aReaderPutsBackWhatItReadAndNothingElse() throws IOException {
     ADMIN.call(client, 310, with(send("news"), "UNIQ_KEY", "id-1"), "true".getBytes(UTF_8));
@@ -233,7 +239,7 @@ final class AccessTest {
     assertThat(fixture.broker.sentBack).hasSize(1);
   }
 
-  /** The refusal does not say whose message it is. */
+  /** Asserts that the rejection does not reveal where the message belongs. */
   private static void hidden(Received answer) {
     forbidden(answer, "message at this address");
     assertThat(answer.command().remark()).doesNotContain("secret");

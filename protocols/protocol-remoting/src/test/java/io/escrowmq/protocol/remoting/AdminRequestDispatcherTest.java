@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the official tools ask, byte by byte as they read it. */
+/** The responses to the official admin tools, byte for byte. */
 final class AdminRequestDispatcherTest {
 
   private final ServerFixture fixture = new ServerFixture();

@@ -37,7 +37,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a connection may do to the server, and the server to a connection. */
+/** The limits, back pressure and closing of connections. */
 @ExtendWith(LeakWatch.class)
 final class ConnectionTest {
   private static void serves(ServerFixture fixture) throws IOException {

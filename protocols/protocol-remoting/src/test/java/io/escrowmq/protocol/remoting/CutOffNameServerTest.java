@@ -19,7 +19,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Official clients ask one name server until its connection ends, whatever it answers. */
+/**
+ * Official clients stay with one name server until its connection closes, whatever its responses
+ * are.
+ */
 final class CutOffNameServerTest {
 
   private final FakeBroker broker = new FakeBroker();

@@ -59,8 +59,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * A broker small enough to read: everything in maps, every method one lock. It keeps what the
- * protocol asked so that tests can look, and can be told to fail or to wait.
+ * A minimal broker that keeps its state in maps under one lock. It records the protocol's calls for
+ * tests to inspect, and can be made to fail or to wait.
  */
 final class FakeBroker
     implements BrokerServices,
@@ -73,7 +73,10 @@ final class FakeBroker
 
   final FakeOperations operations = new FakeOperations();
 
-  /** Whether who joins hears of it, while its heartbeat is under way. */
+  /**
+   * Whether a joining member is notified of the membership change while its heartbeat is in
+   * progress.
+   */
   volatile boolean tellsNewcomers;
 
   volatile boolean othersSend;
@@ -96,7 +99,7 @@ final class FakeBroker
   /** Thrown by the next call that can fail. */
   private Supplier<RuntimeException> nextFailure = () -> null;
 
-  /** Sends to the topic "slow" complete with it. */
+  /** Sends to the topic "slow" complete when this future completes. */
   final CompletableFuture<Void> gate = new CompletableFuture<>();
 
   private final Map<QueueId, List<Message>> queues = new HashMap<>();
@@ -609,7 +612,7 @@ final class FakeBroker
     return new MessageIndex.Answer(found, Optional.empty());
   }
 
-  /** Asks the client about a half message, as the transaction service would. */
+  /** Sends the client a check-back for a half message, as the transaction service would. */
   synchronized boolean check(String clientId, Message half, long queueOffset, long position) {
     return clients
         .get(clientId)

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Writes down what it is told, and lets questions wait as long as the test wants. */
+/** Records its calls, and lets the test decide when a waiting offset query continues. */
 final class FakeHandover implements QueueHandover {
 
   final List<String> heard = new CopyOnWriteArrayList<>();

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Notes what it is asked about transactions and gives the answers that it was told. */
+/**
+ * Records the calls about multi-message transactions, and returns the results that the test has
+ * set.
+ */
 final class FakeJoint implements JointServices {
 
   static final String ID = "0123456789abcdef0123456789abcdef";

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers what it was told to, and remembers what it was asked. */
+/** Records the POP calls, and returns the results that the test has set. */
 final class FakePopping implements PopServices, RequestModes {
 
   static final PopLease LEASE = new PopLease(1_700_000_000_000L, 60_000, 77);

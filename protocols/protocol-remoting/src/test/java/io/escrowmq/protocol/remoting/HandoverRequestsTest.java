@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Queues that change hands, as the requests of clients tell it. */
+/**
+ * The requests from which the server learns that a queue moves to another member in a rebalance.
+ */
 final class HandoverRequestsTest {
 
   private static final Map<String, String> QUEUE =

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** JSON bodies, letter by letter. */
+/** The exact text of JSON bodies. */
 final class JsonBodiesTest {
   private static Route route(boolean ordered) {
     return new Route(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What requests have to say that are read by who answers them. */
+/** The required header fields of the requests that their handlers parse. */
 final class RequiredFieldsTest {
   private static ServerFixture fixture;
 

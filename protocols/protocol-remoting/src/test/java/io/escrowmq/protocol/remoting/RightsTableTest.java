@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each request as each kind of user, against the table that administrators read. A request that is
- * not in the table, or whose answer is another, fails.
+ * Sends each request as each kind of user, and compares the results with the permission table of
+ * the manual. A request that is missing from the table fails the test.
  */
 final class RightsTableTest {
   private static final int NO_PERMISSION = 16;
@@ -68,7 +68,7 @@ final class RightsTableTest {
         .containsExactlyElementsOf(rows);
   }
 
-  /** Nothing for a code that only the server sends. */
+  /** Returns the table row of a request; empty for a code that only the server sends. */
   private static Optional<String> row(WireClient client, int code, String name) throws IOException {
     StringBuilder row = new StringBuilder("| " + code + " " + name + " |");
     byte[] body = EveryRequest.body(code);
@@ -83,7 +83,10 @@ final class RightsTableTest {
     return Optional.of(row.toString());
   }
 
-  /** Requests that name a message by its address name one that is there. */
+  /**
+   * Returns header fields that refer to an existing message, for requests that name a message by
+   * its position.
+   */
   private static Map<String, String> about(WireClient client) throws IOException {
     Map<String, String> fields = new HashMap<>(EveryRequest.fields());
     String id = ADMIN.call(client, RequestCodes.SEND_MESSAGE_V2, fields).field("msgId");

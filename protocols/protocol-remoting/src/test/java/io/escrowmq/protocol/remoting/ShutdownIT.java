@@ -24,13 +24,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client learns when the server goes while it is sending. */
+/** The responses that a client gets when the server shuts down while the client is sending. */
 @ExtendWith(LeakWatch.class)
 final class ShutdownIT {
   private static final int FIRST_NUMBER = 100;
   private static final int MAX_REQUESTS = 1_000_000;
 
-  /** Small, so that most answers are still the server's to send when it closes. */
+  /**
+   * The client's receive buffer is small, so that most responses are still unsent when the server
+   * closes.
+   */
   private static final int RECEIVE_BUFFER_BYTES = 32 * 1024;
 
   private static final Duration GRACE = Duration.ofMinutes(1);

@@ -20,9 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A blocking client that shows the wire as it is. */
+/** A blocking client that exposes raw frames. */
 final class WireClient implements AutoCloseable {
-  /** How long anything may take that should happen at once. */
+  /** The timeout for events that should happen immediately. */
   static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Socket socket;

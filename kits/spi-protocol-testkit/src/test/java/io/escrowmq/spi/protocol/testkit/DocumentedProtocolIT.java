@@ -66,7 +66,7 @@ final class DocumentedProtocolIT {
     }
   }
 
-  /** Each mistake costs just the tests that are about it. */
+  /** A bug that is put into the protocol fails only the kit's tests for that behavior. */
   @Test
   @Tag("campaign")
   void theKitNoticesMistakes() throws Exception {
@@ -95,7 +95,7 @@ final class DocumentedProtocolIT {
     sources.computeIfPresent(type, (_, source) -> source.replace(right, wrong));
   }
 
-  /** What a run of the kit came to, with the names of the tests that failed. */
+  /** The exit code and output of a run of the kit. The output names the failed tests. */
   private record KitResult(int exitCode, String output) {}
 
   private KitResult run(Map<String, String> sources, String... suitesLeftOut) throws Exception {

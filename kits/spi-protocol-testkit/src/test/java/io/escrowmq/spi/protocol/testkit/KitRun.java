@@ -20,7 +20,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  */
 final class KitRun {
 
-  /** Fewer than the kit has for one protocol. */
+  /** A lower bound for the number of tests that the kit runs for one protocol. */
   private static final int AT_LEAST = 25;
 
   private KitRun() {}

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What gRPC does where nobody said anything about it, as after an update. */
+/** The defaults of the gRPC listener when no gRPC setting is given, as after an upgrade. */
 final class GrpcListenerRulesTest {
 
   private static final Map<String, String> NOTHING = Map.of();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What producers write is read as it was meant, or refused. */
+/** The XML of producers is either parsed correctly or rejected. */
 final class SentMessageTest {
 
   private static final String HEAD = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>";
@@ -110,7 +110,10 @@ final class SentMessageTest {
     }
   }
 
-  /** The JDK counts them, and has enough of them soon. */
+  /**
+   * The JDK's XML parser counts entity references such as {@code &lt;}, and has a low default
+   * limit.
+   */
   @Test
   void aTextMayBeFullOfMarkup() {
     String text = "<".repeat(200_000);
@@ -119,7 +122,7 @@ final class SentMessageTest {
         .isEqualTo(PlainMessage.of("t", text.getBytes(UTF_8)));
   }
 
-  /** A reader would find other properties than were sent. */
+  /** A property that contains a separator would be parsed as different properties. */
   @Test
   void propertiesThatTheFormCannotHaveAreLeftOut() {
     Map<String, String> properties =

@@ -6,8 +6,8 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Assertions;
 
 /**
- * Any bytes give a frame, a wait for more, or a {@link ProtocolException}; nothing else. A JSON
- * header that the quick reader reads means the same to the complete parser.
+ * Arbitrary bytes give a frame, a wait for more bytes, or a {@link ProtocolException}. Any JSON
+ * header that the fast decoder accepts is decoded identically by the full parser.
  */
 final class FrameFuzzTest {
   @FuzzTest(maxDuration = "60s")

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is not the protocol is refused with a reason, before memory is reserved for it. */
+/** Malformed frames are rejected with a reason, before memory is reserved for them. */
 final class MalformedFrameTest {
   private static RemotingFrame next(ByteBuf in) {
     return FrameDecoders.withDefaults().next(in);

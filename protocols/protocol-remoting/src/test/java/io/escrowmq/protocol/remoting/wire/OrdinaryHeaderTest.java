@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What the quick reader and the quick writer of JSON headers answer is what the complete ones do.
- */
+/** The fast decoder and encoder of JSON headers give the same results as the general ones. */
 final class OrdinaryHeaderTest {
   private static final int HEADERS = 20_000;
   private static final List<ClientLanguage> LANGUAGES = List.of(ClientLanguage.values());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Frames that have begun: how much memory they get, how long they may take, what is dropped. */
+/** Partially received frames: their memory limit, their timeout, and when they are dropped. */
 final class UnfinishedFrameTest {
   private static final int MIB = 1 << 20;
   private static final long AWAIT_TIMEOUT_SECONDS = FrameLimits.DEFAULT.frameTimeout().toSeconds();
