@@ -150,7 +150,8 @@ record BrokerCore(
             idGenerator,
             settings.transactions().checkBacksPerConnection(),
             authority,
-            held -> SagaChecks.topicsOf(held, topicManager)));
+            held ->
+                SagaChecks.topicsOf(held.topic(), held.body(), held.systemFlag(), topicManager)));
   }
 
   private static void onTransactionEvent(

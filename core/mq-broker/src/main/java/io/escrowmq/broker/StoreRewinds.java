@@ -2,7 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.offsets.RewindGuard;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.streams.StreamTaskFence;
 import io.escrowmq.spi.protocol.audit.Author;
@@ -47,7 +47,7 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
         StreamTaskFence.fenceAll(storage);
         List<Mutation> changes = auditRecords(broker, rewind);
         changes.add(new Mutation.Put(HANDLED, keyOf(rewind), Bytes.EMPTY));
-        ChunkedWrite.write(storage, changes);
+        StoreWrites.inChunks(storage, changes);
       }
     }
     guard.setRewinds(rewinds);
@@ -83,7 +83,7 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
       RewindRows.encode(rewind)
           .forEach(row -> deletions.add(new Mutation.Delete(row.table(), row.key())));
       deletions.add(new Mutation.Delete(HANDLED, keyOf(rewind)));
-      ChunkedWrite.write(storage, deletions);
+      StoreWrites.inChunks(storage, deletions);
     }
     guard.setRewinds(kept);
   }

@@ -1,13 +1,12 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +34,7 @@ public final class StoredAddresses {
     Bytes value = Bytes.utf8(text.toString());
     Optional<Bytes> known = storage.tables().get(TABLE, KEY).map(TableRow::value);
     if (!known.equals(Optional.of(value))) {
-      BrokerExceptions.await(storage.write(WriteBatch.of(new Mutation.Put(TABLE, KEY, value))));
+      StoreWrites.atomic(storage, new Mutation.Put(TABLE, KEY, value));
     }
   }
 

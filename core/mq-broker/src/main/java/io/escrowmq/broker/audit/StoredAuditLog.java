@@ -1,6 +1,8 @@
 package io.escrowmq.broker.audit;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.AuditEntry;
@@ -12,18 +14,19 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.audit.AuditJson;
 import io.escrowmq.tx.audit.AuditTrail;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * Stores the changes made by operators as rows of the table {@code audit}. The key is an int64 time
@@ -101,10 +104,18 @@ public final class StoredAuditLog implements AuditLog {
         Bytes.utf8(AuditTrail.json(fields)));
   }
 
+  /**
+   * Writes a change and its audit record in one batch. Blocks. The other parameters are those of
+   * {@link #record(String, String, Map, Map)}.
+   */
+  public void writeWithRecord(
+      Mutation change, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
+    StoreWrites.atomic(storage, change, record(action, subject, before, after));
+  }
+
   @Override
   public void note(String action, String subject, Map<String, ?> details) {
-    Mutation record = record(action, subject, Map.of(), details);
-    var _ = BrokerExceptions.await(storage.write(WriteBatch.of(record)));
+    StoreWrites.atomic(storage, record(action, subject, Map.of(), details));
   }
 
   /**
@@ -144,28 +155,22 @@ public final class StoredAuditLog implements AuditLog {
 
   private Page page(Query query, Bytes start) {
     List<AuditEntry> found = new ArrayList<>();
-    Bytes after = start;
-    for (int scanned = 0; scanned < MAX_SCANNED_ROWS; scanned += PAGE_SIZE) {
-      List<TableRow> rows =
-          storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(after), PAGE_SIZE);
-      for (TableRow row : rows) {
-        AuditEntry entry = decode(row);
-        if (entry.atMs() < query.fromMs()) {
-          return new Page(found, Optional.empty());
-        }
-        after = row.key();
-        if (matches(entry, query)) {
-          found.add(entry);
-          if (found.size() == query.limit()) {
-            return new Page(found, Optional.of(text(after)));
-          }
-        }
+    int scanned = 0;
+    for (Iterator<TableRow> rows = rowsAfter(start).iterator(); rows.hasNext(); ) {
+      TableRow row = rows.next();
+      AuditEntry entry = decode(row);
+      if (entry.atMs() < query.fromMs()) {
+        break;
       }
-      if (rows.size() < PAGE_SIZE) {
-        return new Page(found, Optional.empty());
+      if (matches(entry, query)) {
+        found.add(entry);
+      }
+      scanned++;
+      if (found.size() == query.limit() || scanned == MAX_SCANNED_ROWS) {
+        return new Page(found, Optional.of(text(row.key())));
       }
     }
-    return new Page(found, Optional.of(text(after)));
+    return new Page(found, Optional.empty());
   }
 
   private static boolean matches(AuditEntry entry, Query query) {
@@ -181,17 +186,11 @@ public final class StoredAuditLog implements AuditLog {
 
   /** Deletes the entries older than the given time. Blocks. */
   public void deleteBefore(long beforeMs) {
-    Bytes oldest = justBefore(beforeMs);
-    while (true) {
-      List<TableRow> rows =
-          storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(oldest), PAGE_SIZE);
-      if (rows.isEmpty()) {
-        return;
-      }
-      WriteBatch.Builder batch = WriteBatch.builder();
-      rows.forEach(row -> batch.add(new Mutation.Delete(TABLE, row.key())));
-      BrokerExceptions.await(storage.write(batch.build()));
-    }
+    StoreWrites.deleteRows(storage, TABLE, rowsAfter(justBefore(beforeMs)));
+  }
+
+  private Stream<TableRow> rowsAfter(Bytes key) {
+    return TableScan.rows(storage.tables(), TABLE, Bytes.EMPTY, Optional.of(key), PAGE_SIZE);
   }
 
   private static AuditEntry decode(TableRow row) {

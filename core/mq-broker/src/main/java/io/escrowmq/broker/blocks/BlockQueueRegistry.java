@@ -1,12 +1,11 @@
 package io.escrowmq.broker.blocks;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -76,7 +75,7 @@ final class BlockQueueRegistry {
    * store.
    */
   void trimBlocks(TrimRow trim) {
-    BrokerExceptions.await(engine.write(WriteBatch.of(trim.put())));
+    StoreWrites.atomic(engine, trim.put());
     publish(trim);
   }
 }

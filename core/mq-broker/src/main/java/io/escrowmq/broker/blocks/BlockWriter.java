@@ -1,7 +1,6 @@
 package io.escrowmq.broker.blocks;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Maintenance;
@@ -171,7 +170,7 @@ public final class BlockWriter {
           return header.lastOffset() < start;
         });
     flush();
-    ChunkedWrite.write(
+    StoreWrites.inChunks(
         engine,
         trims.stream()
             .<Mutation>map(trim -> new Mutation.Delete(TrimRow.TABLE, trim.key()))
@@ -268,7 +267,7 @@ public final class BlockWriter {
     for (long retries = OVERLOAD_TIMEOUT.dividedBy(OVERLOAD_BACKOFF); ; retries--) {
       checkNotCancelled();
       try {
-        return BrokerExceptions.await(engine.write(batch));
+        return StoreWrites.atomic(engine, batch);
       } catch (BrokerException e) {
         if (retries == 0 || !(e.getCause() instanceof StorageException.Overloaded)) {
           throw e;

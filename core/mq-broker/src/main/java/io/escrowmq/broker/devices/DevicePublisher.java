@@ -194,7 +194,7 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
   /** Checks that the caller may publish to the request's device path, and returns that path. */
   private String authorize(Caller caller, SendRequest request) {
     Optional<String> level = DevicePaths.levelOf(request.topic());
-    if (level.isEmpty() || DeviceQueues.isSystemTopic(dependencies.topics(), request.topic())) {
+    if (level.isEmpty() || !dependencies.topics().isApplicationTopic(request.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the topic " + request.topic() + " belongs to the system; devices may not send to it",

@@ -2,13 +2,11 @@ package io.escrowmq.broker.devices;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.devices.DeviceLog;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * Gives devices read access to queues, and notifies device protocols of new messages. Thread-safe.
@@ -50,37 +47,24 @@ final class DeviceQueues implements DeviceLog {
     this.retention = storage.archive().defaultPolicy("*", settings.retention().store()).maxAge();
   }
 
-  /**
-   * Whether the topic is a system topic. Such topics contain commands or data about other topics,
-   * and are hidden from devices.
-   */
-  static boolean isSystemTopic(TopicManager topicManager, String topic) {
-    return topicManager.isSystemName(topic)
-        || topic.equals(TopicNames.TRACE)
-        || MessageOrigin.isRetryOrDeadLetter(topic);
-  }
-
   @Override
   public List<String> topics() {
     return topicManager.list().stream()
         .map(TopicConfig::name)
-        .filter(name -> !isSystemTopic(topicManager, name))
+        .filter(topicManager::isApplicationTopic)
         .toList();
   }
 
   @Override
   public int queues(String topic) {
-    TopicConfig found = topicManager.find(topic);
-    return found == null || isSystemTopic(topicManager, topic)
-        ? 0
-        : Math.max(found.readQueues(), found.writeQueues());
+    return topicManager.isApplicationTopic(topic) ? topicManager.queueCount(topic) : 0;
   }
 
   @Override
   public void createIfAllowed(String topic) {
     if (settings.topics().autoCreate()
         && topicManager.find(topic) == null
-        && !isSystemTopic(topicManager, topic)) {
+        && topicManager.isApplicationTopic(topic)) {
       TopicConfig _ = BrokerExceptions.await(topicManager.createForSend(topic, "", 0));
     }
   }
@@ -92,7 +76,7 @@ final class DeviceQueues implements DeviceLog {
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    if (isSystemTopic(topicManager, queue.topic()) || !isReadable(queue.topic())) {
+    if (!topicManager.isApplicationTopic(queue.topic()) || !isReadable(queue.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + queue.topic() + " is not readable",
@@ -137,8 +121,7 @@ final class DeviceQueues implements DeviceLog {
     for (Watcher watcher : watchers) {
       topics().stream()
           .filter(watcher.topics())
-          .forEach(topic ->
-              IntStream.range(0, queues(topic)).forEach(it -> all.add(new QueueId(topic, it))));
+          .forEach(topic -> all.addAll(topicManager.allQueues(topic)));
     }
     return all;
   }

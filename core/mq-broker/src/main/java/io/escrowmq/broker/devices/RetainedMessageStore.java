@@ -1,6 +1,7 @@
 package io.escrowmq.broker.devices;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.RetainedLimits;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -227,8 +228,7 @@ final class RetainedMessageStore implements RetainedMessages {
    * later write has completed.
    */
   private boolean isAbsent(String path) {
-    return BrokerExceptions.await(storage.write(WriteBatch.of(RetainedTables.requireAbsent(path))))
-        .applied();
+    return StoreWrites.atomic(storage, RetainedTables.requireAbsent(path)).applied();
   }
 
   @Override

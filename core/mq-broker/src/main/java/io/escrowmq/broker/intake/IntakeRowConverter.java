@@ -90,8 +90,8 @@ public final class IntakeRowConverter {
   /** Returns the row's topic and, if the row starts a saga, the topics to which the saga sends. */
   public List<String> topicsOf(IntakeRow row) {
     List<String> all = new ArrayList<>(List.of(row.topic()));
-    if (topicManager.isSagaTopic(row.topic()) && row.defect().isEmpty()) {
-      all.addAll(SagaChecks.read(row.body(), 0).topics());
+    if (row.defect().isEmpty()) {
+      all.addAll(SagaChecks.topicsOf(row.topic(), row.body(), 0, topicManager));
     }
     return all;
   }

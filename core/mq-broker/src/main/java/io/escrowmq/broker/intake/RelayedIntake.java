@@ -1,6 +1,6 @@
 package io.escrowmq.broker.intake;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeFigures;
@@ -65,11 +65,10 @@ public final class RelayedIntake implements StoreIntake {
     }
     String generated = "store " + HexFormat.of().formatHex(random.bytes(NAME_BYTES));
     WriteReceipt _ =
-        BrokerExceptions.await(
-            storage.write(
-                WriteBatch.of(
-                    new Mutation.Require(TABLE, STORE, Mutation.Require.ABSENT),
-                    new Mutation.Put(TABLE, STORE, Bytes.utf8(generated)))));
+        StoreWrites.atomic(
+            storage,
+            new Mutation.Require(TABLE, STORE, Mutation.Require.ABSENT),
+            new Mutation.Put(TABLE, STORE, Bytes.utf8(generated)));
     return storage.tables().get(TABLE, STORE).orElseThrow().value().asUtf8();
   }
 

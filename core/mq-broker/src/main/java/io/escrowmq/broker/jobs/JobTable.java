@@ -1,7 +1,6 @@
 package io.escrowmq.broker.jobs;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -15,7 +14,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +38,6 @@ public final class JobTable implements JobAdmin {
    */
   private static final int MAX_ROW_BYTES = Tables.MAX_VALUE_BYTES - 4096;
 
-  private final Storage storage;
   private final StoredAuditLog audit;
   private final Map<String, StoredJob> jobs = new ConcurrentSkipListMap<>();
   private final Map<String, JobLogin> logins = new ConcurrentHashMap<>();
@@ -50,7 +47,7 @@ public final class JobTable implements JobAdmin {
 
   /** Loads all jobs. Blocks. */
   public JobTable(Storage storage, StoredAuditLog audit) {
-    this.storage = storage;
+
     this.audit = audit;
     for (TableRow row : TableScan.all(storage.tables(), JobCodec.TABLE)) {
       jobs.put(row.key().asUtf8(), JobCodec.decode(row.key().asUtf8(), row.value()));
@@ -142,11 +139,8 @@ public final class JobTable implements JobAdmin {
   public synchronized void remove(String name) {
     StoredJob before = jobs.get(name);
     if (before != null) {
-      BrokerExceptions.await(
-          storage.write(
-              WriteBatch.of(
-                  new Mutation.Delete(JobCodec.TABLE, Bytes.utf8(name)),
-                  audit.record("job.delete", name, describe(before), Map.of()))));
+      Mutation deletion = new Mutation.Delete(JobCodec.TABLE, Bytes.utf8(name));
+      audit.writeWithRecord(deletion, "job.delete", name, describe(before), Map.of());
       jobs.remove(name);
       logins.remove(name);
       LOG.info("job {} deleted", name);
@@ -154,11 +148,8 @@ public final class JobTable implements JobAdmin {
   }
 
   private void write(StoredJob job, String action, Map<String, ?> before, Map<String, ?> after) {
-    BrokerExceptions.await(
-        storage.write(
-            WriteBatch.of(
-                new Mutation.Put(JobCodec.TABLE, Bytes.utf8(job.name()), JobCodec.encode(job)),
-                audit.record(action, job.name(), before, after))));
+    Mutation put = new Mutation.Put(JobCodec.TABLE, Bytes.utf8(job.name()), JobCodec.encode(job));
+    audit.writeWithRecord(put, action, job.name(), before, after);
     jobs.put(job.name(), job);
     LOG.info("{}: {}, version {}", action, job.name(), job.version());
   }

@@ -4,6 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -106,12 +107,10 @@ record DeadLetterResender(
     QueueId queue = new QueueId(TopicNames.deadLetterOf(consumerGroup), deadLetter.queue());
     Resend resend =
         new Resend(readContext.time().nowMs(), Target.GROUP, operator, "consumed directly");
-    WriteBatch batch =
-        WriteBatch.of(
-            ResendRows.put(ResendRows.key(queue, deadLetter.offset()), resend),
-            audit.record("dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1)));
-    BrokerExceptions.translate(
-        () -> BrokerExceptions.await(readContext.storage().write(batch)).applied());
+    Mutation row = ResendRows.put(ResendRows.key(queue, deadLetter.offset()), resend);
+    BrokerExceptions.run(() ->
+        audit.writeWithRecord(
+            row, "dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1)));
   }
 
   private void requireGroup(String consumerGroup) {
@@ -160,7 +159,7 @@ record DeadLetterResender(
         Bytes key = ResendRows.key(queue, deadLetter.offset());
         Optional<TableRow> row = readContext.storage().tables().get(ResendRows.TABLE, key);
         Optional<Message> message =
-            UnresolvedDeadLetters.read(readContext.log(), queue, deadLetter.offset());
+            MessageLookups.at(readContext.log(), queue, deadLetter.offset());
         if (message.isEmpty()) {
           batch.missing++;
         } else if (row.isPresent() && !order.again()) {

@@ -1,10 +1,9 @@
 package io.escrowmq.broker.letters;
 
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -51,17 +50,10 @@ public record ResendRetention(Storage storage) {
 
   private void deleteBefore(QueueId deadLetterQueue, long before) {
     Bytes prefix = ResendRows.prefix(deadLetterQueue);
-    while (true) {
-      List<Mutation> gone =
-          storage.tables().scan(ResendRows.TABLE, prefix, Optional.empty(), PAGE_SIZE).stream()
-              .map(TableRow::key)
-              .takeWhile(key -> ResendRows.offsetOf(key) < before)
-              .<Mutation>map(key -> new Mutation.Delete(ResendRows.TABLE, key))
-              .toList();
-      ChunkedWrite.write(storage, gone);
-      if (gone.size() < PAGE_SIZE) {
-        return;
-      }
-    }
+    StoreWrites.deleteRows(
+        storage,
+        ResendRows.TABLE,
+        TableScan.rows(storage.tables(), ResendRows.TABLE, prefix, Optional.empty(), PAGE_SIZE)
+            .takeWhile(row -> ResendRows.offsetOf(row.key()) < before));
   }
 }

@@ -126,8 +126,7 @@ final class ResendRows {
       BiConsumer<Long, TableRow> listener) {
     Optional<Bytes> after =
         from == 0 ? Optional.empty() : Optional.of(key(deadLetterQueue, from - 1));
-    TableScan.pages(tables, TABLE, prefix(deadLetterQueue), after, PAGE_SIZE)
-        .flatMap(List::stream)
+    TableScan.rows(tables, TABLE, prefix(deadLetterQueue), after, PAGE_SIZE)
         .takeWhile(row -> offsetOf(row.key()) < end)
         .forEach(row -> listener.accept(offsetOf(row.key()), row));
   }

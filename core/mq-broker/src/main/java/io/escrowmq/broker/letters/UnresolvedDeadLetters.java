@@ -1,15 +1,13 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Open;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageIndex;
-import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +61,7 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
     if (offset < storage.archive().localStartOffset(deadLetterQueue)) {
       return false; // Counting dead letters must not depend on the archive's bucket.
     }
-    Optional<Message> deadLetter = read(storage.log(), deadLetterQueue, offset);
+    Optional<Message> deadLetter = MessageLookups.at(storage.log(), deadLetterQueue, offset);
     Optional<String> topic =
         deadLetter.flatMap(it ->
             it.property(MessageProperties.RETRY_TOPIC)
@@ -85,25 +83,6 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
    * time.
    */
   static List<Message> copies(MessageIndex index, String topic, String key, long fromMs) {
-    return index
-        .find(
-            new MessageIndex.Query(
-                topic,
-                MessageIndex.Field.UNIQUE_ID,
-                key,
-                fromMs,
-                Long.MAX_VALUE,
-                MAX_COPIES,
-                Optional.empty()))
-        .messages();
-  }
-
-  static Optional<Message> read(MessageLog log, QueueId queue, long offset) {
-    try (MessageBatch batch = log.read(queue, offset, new ReadLimits(1, 1))) {
-      return batch.messages().stream()
-          .filter(message -> message.queueOffset() == offset)
-          .map(Message::copy)
-          .findFirst();
-    }
+    return MessageLookups.byUniqueKey(index, topic, key, fromMs, MAX_COPIES);
   }
 }

@@ -75,8 +75,7 @@ final class BatchAssembler {
 
   private LinkBatch.QueuePart read(Backlog backlog, ReadLimits share) {
     long start = Math.max(backlog.from(), backlog.bounds().min());
-    try (MessageBatch batch =
-        dependencies.storage().log().readRecordBatches(backlog.queue(), start, share)) {
+    try (MessageBatch batch = dependencies.log().readRecordBatches(backlog.queue(), start, share)) {
       List<Message> records = new ArrayList<>();
       Message last = null;
       for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {

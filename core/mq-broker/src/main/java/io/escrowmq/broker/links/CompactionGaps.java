@@ -1,7 +1,6 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.compaction.CompactionOffsets;
-import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
@@ -36,9 +35,7 @@ record CompactionGaps(LinkDependencies dependencies, String site) {
 
   private long cleanOffsetWhenLinked(QueueId queue) {
     return dependencies
-        .storage()
-        .tables()
-        .get(TABLE, Bytes.utf8(keyOf(queue)))
+        .row(TABLE, keyOf(queue))
         .map(row -> LinkDependencies.valueOf(row).number())
         .orElse(0L);
   }

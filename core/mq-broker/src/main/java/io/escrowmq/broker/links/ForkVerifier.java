@@ -3,6 +3,7 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.ForkMessage;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SourceDescription;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -48,7 +49,7 @@ record ForkVerifier(LinkDependencies dependencies) {
       QueueId queue, long from, long end, Predicate<Message> crosses) {
     ForkMessage last = null;
     for (long next = from; next < end; ) {
-      try (MessageBatch page = dependencies.storage().log().read(queue, next, PAGE)) {
+      try (MessageBatch page = dependencies.log().read(queue, next, PAGE)) {
         next = end;
         for (Message message : page.messages()) {
           next = message.queueOffset() + 1;
@@ -72,17 +73,9 @@ record ForkVerifier(LinkDependencies dependencies) {
   }
 
   private boolean isStored(String topic, ForkMessage expected) {
-    MessageIndex.Query query =
-        new MessageIndex.Query(
-            topic,
-            MessageIndex.Field.UNIQUE_ID,
-            expected.uniqueKey(),
-            0,
-            Long.MAX_VALUE,
-            MAX_COPIES,
-            Optional.empty());
+    MessageIndex index = dependencies.storage().index();
     return !expected.uniqueKey().isEmpty()
-        && dependencies.storage().index().find(query).messages().stream()
+        && MessageLookups.byUniqueKey(index, topic, expected.uniqueKey(), 0, MAX_COPIES).stream()
             .map(ForkMessage::of)
             .anyMatch(expected::equals);
   }

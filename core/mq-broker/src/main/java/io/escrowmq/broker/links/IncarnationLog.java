@@ -4,7 +4,6 @@ import io.escrowmq.broker.links.protocol.Incarnation;
 import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
@@ -50,8 +49,7 @@ final class IncarnationLog {
         endsAtStart.put(
             topic,
             IntStream.range(0, queues)
-                .mapToObj(
-                    queue -> dependencies.storage().log().bounds(new QueueId(topic, queue)).max())
+                .mapToObj(queue -> dependencies.log().bounds(new QueueId(topic, queue)).max())
                 .toList()));
     if (!queueCounts.isEmpty()) {
       try {
@@ -77,9 +75,7 @@ final class IncarnationLog {
 
   private List<Incarnation> stored() {
     return dependencies
-        .storage()
-        .tables()
-        .get(HISTORY_TABLE, Bytes.utf8(HISTORY_KEY))
+        .row(HISTORY_TABLE, HISTORY_KEY)
         .map(row -> Incarnation.readAll(LinkDependencies.valueOf(row)))
         .orElseGet(() -> List.of(new Incarnation(0, storeId(), 0)));
   }

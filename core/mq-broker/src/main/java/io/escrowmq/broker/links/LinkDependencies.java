@@ -1,28 +1,29 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.ReadContext;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.QuotaLimiter;
-import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The broker components that links use. */
@@ -41,6 +42,22 @@ public record LinkDependencies(
     return reading.storage();
   }
 
+  MessageLog log() {
+    return reading.log();
+  }
+
+  OffsetTable offsets() {
+    return reading.offsets();
+  }
+
+  GroupTable groups() {
+    return sending.groups();
+  }
+
+  long steadyMs() {
+    return reading.time().steadyMs();
+  }
+
   TopicManager topics() {
     return sending.topics();
   }
@@ -53,16 +70,8 @@ public record LinkDependencies(
     reading.admissionControl().checkOpen();
   }
 
-  /** Returns the number of queues that can have messages, or 0 if the topic does not exist. */
-  int queueCount(String topic) {
-    TopicConfig config = topics().find(topic);
-    return config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
-  }
-
   void requireApplicationTopic(String topic) {
-    if (topics().isSystemName(topic)
-        || topic.equals(TopicNames.TRACE)
-        || MessageOrigin.isRetryOrDeadLetter(topic)) {
+    if (!topics().isApplicationTopic(topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the topic " + topic + " belongs to the system or to a consumer group",
@@ -75,7 +84,11 @@ public record LinkDependencies(
   }
 
   void write(List<Mutation> mutations) {
-    ChunkedWrite.write(storage(), mutations);
+    StoreWrites.inChunks(storage(), mutations);
+  }
+
+  Optional<TableRow> row(String table, String key) {
+    return storage().tables().get(table, Bytes.utf8(key));
   }
 
   List<TableRow> rows(String table, String keyPrefix) {

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +129,7 @@ public final class LinkEngine {
   }
 
   private synchronized LinkStatus.ServerInfo serverInfo() {
-    long nowMs = dependencies.reading().time().steadyMs();
+    long nowMs = dependencies.steadyMs();
     if (server == null || nowMs - serverSampledAtMs >= DISK_SAMPLE_INTERVAL_MS) {
       Map<String, Long> store = dependencies.storage().maintenance().statistics();
       server =
@@ -186,9 +185,7 @@ public final class LinkEngine {
   /** Returns the queues for which reads are waiting. */
   public List<QueueId> watchedQueues() {
     return source.waiters().topics().stream()
-        .flatMap(topic ->
-            IntStream.range(0, dependencies.queueCount(topic))
-                .mapToObj(queue -> new QueueId(topic, queue)))
+        .flatMap(topic -> dependencies.topics().allQueues(topic).stream())
         .toList();
   }
 

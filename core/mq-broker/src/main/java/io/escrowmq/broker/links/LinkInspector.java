@@ -2,15 +2,15 @@ package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SiteReport;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.links.LinkStatus.Direction;
 import io.escrowmq.spi.protocol.links.LinkStatus.Problem;
 import io.escrowmq.spi.protocol.links.LinkStatus.ProblemKind;
 import io.escrowmq.spi.protocol.links.LinkStatus.QueueStatus;
-import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
       }
     }
     for (QueueId queue : outbound.queuesOf(site.name())) {
-      QueueBounds bounds = dependencies.storage().log().bounds(queue);
+      QueueBounds bounds = dependencies.log().bounds(queue);
       long position = Math.max(bounds.min(), outbound.acknowledgedOffset(site.name(), queue));
       long waiting = bounds.sizeFrom(position);
       queues.add(
@@ -126,13 +126,9 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
   }
 
   private long ageMs(QueueId queue, long offset) {
-    try (MessageBatch batch =
-        dependencies.storage().log().read(queue, offset, new ReadLimits(1, 1))) {
-      return batch.messages().stream()
-          .mapToLong(it -> Math.max(0, dependencies.nowMs() - it.storeTimeMs()))
-          .findFirst()
-          .orElse(0);
-    }
+    return MessageLookups.firstFrom(dependencies.log(), queue, offset, Message::storeTimeMs)
+        .map(storeMs -> Math.max(0, dependencies.nowMs() - storeMs))
+        .orElse(0L);
   }
 
   /** Returns the problems of both sides. Served from memory. */

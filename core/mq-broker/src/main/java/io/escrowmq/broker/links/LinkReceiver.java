@@ -61,8 +61,7 @@ final class LinkReceiver {
   /** Whether a source with a replaced history has tried to connect recently. */
   boolean hasConflict() {
     RefusedSource last = refused;
-    return last != null
-        && dependencies.reading().time().steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;
+    return last != null && dependencies.steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;
   }
 
   synchronized PositionsRequest.Response positions(List<String> targetTopics, long randomId) {
@@ -88,8 +87,7 @@ final class LinkReceiver {
     List<Incarnation> incarnations = request.source().incarnations();
     ResumeRules rules = new ResumeRules(before.history(), incarnations);
     if (rules.isConflict()) {
-      refused =
-          new RefusedSource(incarnations, peer.address(), dependencies.reading().time().steadyMs());
+      refused = new RefusedSource(incarnations, peer.address(), dependencies.steadyMs());
       throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, conflictText(), "");
     }
     Map<QueueId, LinkPosition> positions = resumed(before.positions(), rules, request);

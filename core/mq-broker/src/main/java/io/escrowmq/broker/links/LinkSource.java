@@ -14,14 +14,13 @@ import io.escrowmq.broker.links.protocol.ResumeRules;
 import io.escrowmq.broker.links.protocol.SourceDescription;
 import io.escrowmq.broker.links.protocol.SourceDescription.Comparison;
 import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +50,8 @@ record LinkSource(
         request.topics().stream()
             .filter(topic ->
                 outbound.isActive(peer.site(), topic)
-                    || (!refusals.containsKey(topic) && dependencies.queueCount(topic) > 0))
+                    || (!refusals.containsKey(topic)
+                        && dependencies.topics().queueCount(topic) > 0))
             .toList());
     List<Incarnation> history = incarnations.history();
     Map<String, List<Long>> forkOffsets =
@@ -87,7 +87,7 @@ record LinkSource(
 
   private SourceQueue describe(
       LinkPeer peer, QueueId queue, @Nullable LinkPosition position, long forkOffset) {
-    MessageLog log = dependencies.storage().log();
+    MessageLog log = dependencies.log();
     long start =
         position != null && position.state() == LinkPosition.State.RESUMING
             ? log.offsetAt(queue, position.resumeFromMs())
@@ -107,7 +107,7 @@ record LinkSource(
     for (String topic : topics) {
       try {
         requireReadable(peer, topic);
-        queues += dependencies.queueCount(topic);
+        queues += dependencies.topics().queueCount(topic);
         if (queues > LinkLimits.MAX_QUEUES) {
           refusals.put(
               topic,
@@ -127,7 +127,7 @@ record LinkSource(
     dependencies.requireApplicationTopic(topic);
     ReadChecks checks = dependencies.reading().checks();
     checks.requireConsumable(OutboundTopics.groupOf(peer.site()), topic);
-    if (dependencies.queueCount(topic) > 0) {
+    if (dependencies.topics().queueCount(topic) > 0) {
       TopicConfig _ = checks.readable(topic);
     }
   }
@@ -144,15 +144,10 @@ record LinkSource(
     if (expected.offset() < 0) {
       return Comparison.UNAVAILABLE;
     }
-    try (MessageBatch batch =
-        dependencies.storage().log().read(queue, expected.offset(), new ReadLimits(1, 1))) {
-      return batch.messages().stream()
-          .filter(it -> it.queueOffset() == expected.offset())
-          .findFirst()
-          .map(it ->
-              MessageFingerprint.of(it).equals(expected) ? Comparison.MATCHES : Comparison.DIFFERS)
-          .orElse(Comparison.UNAVAILABLE);
-    }
+    return MessageLookups.at(dependencies.log(), queue, expected.offset())
+        .map(MessageFingerprint::of)
+        .map(found -> found.equals(expected) ? Comparison.MATCHES : Comparison.DIFFERS)
+        .orElse(Comparison.UNAVAILABLE);
   }
 
   LinkBatch read(LinkPeer peer, ReadRequest request) {
@@ -199,7 +194,7 @@ record LinkSource(
       MessageFilter filter = filterOf(topic.topic(), topic.filter());
       for (ReadRequest.Cursor cursor : topic.cursors()) {
         QueueId queue = new QueueId(topic.topic(), cursor.queue());
-        QueueBounds bounds = dependencies.storage().log().bounds(queue);
+        QueueBounds bounds = dependencies.log().bounds(queue);
         if (cursor.offset() > bounds.max()) {
           throw LinkEndpoint.staleSession("the position in " + queue + " is beyond the end");
         }
@@ -224,7 +219,7 @@ record LinkSource(
     } catch (BrokerException e) {
       throw LinkEndpoint.staleSession(e.describe());
     }
-    if (dependencies.queueCount(topic.topic()) != topic.queueCount()
+    if (dependencies.topics().queueCount(topic.topic()) != topic.queueCount()
         || (topic.queueCount() > 0 && !outbound.isActive(peer.site(), topic.topic()))) {
       throw LinkEndpoint.staleSession(
           "the linked queues of topic " + topic.topic() + " have changed");

@@ -27,7 +27,7 @@ public record MigratedQueue(
   public Mutation.Put put() {
     return LinkDependencies.put(
         TABLE,
-        target.topic() + "@" + target.queue(),
+        key(),
         out ->
             out.text(target.topic())
                 .number(target.queue())
@@ -36,6 +36,10 @@ public record MigratedQueue(
                 .number(next)
                 .number(alignedUntil)
                 .number(missed));
+  }
+
+  String key() {
+    return target.topic() + "@" + target.queue();
   }
 
   static MigratedQueue of(TableRow row) {

@@ -40,16 +40,12 @@ public final class MigrationReceiver {
   }
 
   private TableRow rowOf(MigratedQueue queue) {
-    return dependencies
-        .storage()
-        .tables()
-        .get(MigratedQueue.TABLE, queue.put().key())
-        .orElseThrow();
+    return dependencies.row(MigratedQueue.TABLE, queue.key()).orElseThrow();
   }
 
   private MigratedQueue positionIn(TableRow row) {
     MigratedQueue stored = MigratedQueue.of(row);
-    return stored.withTargetEnd(dependencies.storage().log().bounds(stored.target()).max());
+    return stored.withTargetEnd(dependencies.log().bounds(stored.target()).max());
   }
 
   /**
@@ -62,7 +58,7 @@ public final class MigrationReceiver {
       MigratedQueue from, List<Message> messages, long next, InetSocketAddress storeHost) {
     dependencies.checkOpen();
     QueueId target = from.target();
-    if (target.queue() >= dependencies.queueCount(target.topic())) {
+    if (target.queue() >= dependencies.topics().queueCount(target.topic())) {
       throw new BrokerException(
           ErrorCode.TOPIC_NOT_FOUND,
           "the queue " + target + " no longer exists on this server",
@@ -104,7 +100,7 @@ public final class MigrationReceiver {
       dependencies.write(List.of(LinkDependencies.put(MOVED_GROUPS_TABLE, group, _ -> {})));
       movedGroups.add(group);
     }
-    return !movedGroups.contains(group) && dependencies.sending().groups().contains(group);
+    return !movedGroups.contains(group) && dependencies.groups().contains(group);
   }
 
   /**
@@ -113,7 +109,7 @@ public final class MigrationReceiver {
    */
   public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
     long offset = Math.min(sourceOffset, queue.alignedUntil());
-    OffsetTable offsets = dependencies.reading().offsets();
+    OffsetTable offsets = dependencies.offsets();
     if (offset > offsets.find(group, queue.target()).orElse(-1)) {
       offsets.commitAsync(group, queue.target(), offset);
     }

@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The topics that other sites read from this broker. A site's positions are mirrored as the offsets
@@ -62,7 +61,7 @@ final class OutboundTopics {
       LinkedTopic topic = new LinkedTopic(in.count(), in.flag(), in.flag());
       topicsOf(key[0]).put(key[1], topic);
       queueCounts.merge(
-          key[1], Math.max(topic.queues(), dependencies.queueCount(key[1])), Math::max);
+          key[1], Math.max(topic.queues(), dependencies.topics().queueCount(key[1])), Math::max);
     }
     return queueCounts;
   }
@@ -115,12 +114,12 @@ final class OutboundTopics {
       for (String name : topics) {
         changed.merge(
             name,
-            new LinkedTopic(dependencies.queueCount(name), true, guarded),
+            new LinkedTopic(dependencies.topics().queueCount(name), true, guarded),
             (old, now) -> new LinkedTopic(Math.max(old.queues(), now.queues()), true, guarded));
       }
       changed.entrySet().removeAll(known.entrySet());
       if (changed.values().stream().anyMatch(it -> !it.active())) {
-        dependencies.reading().offsets().delete(groupOf(site), topic -> !topics.contains(topic));
+        dependencies.offsets().delete(groupOf(site), topic -> !topics.contains(topic));
       }
       dependencies.write(
           changed.entrySet().stream().map(it -> row(site, it.getKey(), it.getValue())).toList());
@@ -140,7 +139,7 @@ final class OutboundTopics {
 
   private void initializeGroup(String site, Set<String> addedTopics) {
     List<QueueId> queues = queuesOf(site);
-    GroupTable groups = dependencies.sending().groups();
+    GroupTable groups = dependencies.groups();
     if (!queues.isEmpty() && !groups.contains(groupOf(site))) {
       groups.put(GroupConfig.of(groupOf(site), 0), dependencies.topics());
     }
@@ -171,15 +170,13 @@ final class OutboundTopics {
         .filter(it -> it.getValue().active())
         .map(Map.Entry::getKey)
         .sorted()
-        .flatMap(topic ->
-            IntStream.range(0, dependencies.queueCount(topic))
-                .mapToObj(queue -> new QueueId(topic, queue)))
+        .flatMap(topic -> dependencies.topics().allQueues(topic).stream())
         .toList();
   }
 
   private Map<QueueId, Long> offsetsOf(String site) {
     return acknowledged.computeIfAbsent(
-        site, _ -> new ConcurrentHashMap<>(dependencies.reading().offsets().all(groupOf(site))));
+        site, _ -> new ConcurrentHashMap<>(dependencies.offsets().all(groupOf(site))));
   }
 
   long acknowledgedOffset(String site, QueueId queue) {
@@ -188,7 +185,7 @@ final class OutboundTopics {
 
   void acknowledge(String site, QueueId queue, long offset) {
     if (!Objects.equals(offsetsOf(site).put(queue, offset), offset)) {
-      dependencies.reading().offsets().commitAsync(groupOf(site), queue, offset);
+      dependencies.offsets().commitAsync(groupOf(site), queue, offset);
     }
   }
 
@@ -223,9 +220,9 @@ final class OutboundTopics {
   void remove(String site, boolean forget) {
     replace(site, List.of(), false);
     String group = groupOf(site);
-    if (dependencies.sending().groups().contains(group)) {
+    if (dependencies.groups().contains(group)) {
       dependencies.topics().delete(TopicNames.retryOf(group));
-      dependencies.sending().groups().remove(group);
+      dependencies.groups().remove(group);
     }
     if (forget) {
       dependencies.write(dependencies.deletions(TABLE, site + "@"));

@@ -55,7 +55,7 @@ final class PositionStore {
 
   private Snapshot load() {
     // The session row is read first, so that a concurrent write makes its version obsolete.
-    Optional<TableRow> session = row(SESSIONS_TABLE);
+    Optional<TableRow> session = dependencies.row(SESSIONS_TABLE, key);
     Map<QueueId, LinkPosition> positions = new TreeMap<>();
     for (TableRow row : dependencies.rows(POSITIONS_TABLE, key + "@")) {
       LinkPosition position = LinkPosition.read(LinkDependencies.valueOf(row));
@@ -64,14 +64,11 @@ final class PositionStore {
     return new Snapshot(
         session.map(TableRow::version).orElse(Mutation.Require.ABSENT),
         session.map(it -> LinkDependencies.valueOf(it).int64()).orElse(0L),
-        row(SOURCES_TABLE)
+        dependencies
+            .row(SOURCES_TABLE, key)
             .map(it -> SourceHistory.read(LinkDependencies.valueOf(it)))
             .orElse(SourceHistory.EMPTY),
         positions);
-  }
-
-  private Optional<TableRow> row(String table) {
-    return dependencies.storage().tables().get(table, Bytes.utf8(key));
   }
 
   /**
@@ -106,7 +103,11 @@ final class PositionStore {
       throw LinkEndpoint.staleSession("an earlier write has changed the positions");
     }
     snapshot =
-        new Snapshot(row(SESSIONS_TABLE).orElseThrow().version(), sessionId, history, positions);
+        new Snapshot(
+            dependencies.row(SESSIONS_TABLE, key).orElseThrow().version(),
+            sessionId,
+            history,
+            positions);
     uncertain = false;
   }
 

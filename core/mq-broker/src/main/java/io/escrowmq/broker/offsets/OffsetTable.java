@@ -3,7 +3,7 @@ package io.escrowmq.broker.offsets;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -131,7 +131,7 @@ public final class OffsetTable implements AutoCloseable {
         after.put(nameOf(queue), offset);
       });
       changes.addFirst(audit.record("offsets.move", group, before, after));
-      ChunkedWrite.write(storage, changes);
+      StoreWrites.inChunks(storage, changes);
       synchronized (lock) {
         // Discard the offsets that members committed before the reset.
         offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
@@ -245,7 +245,7 @@ public final class OffsetTable implements AutoCloseable {
       if (!deletions.isEmpty()) {
         deletions.addFirst(audit.record("offsets.delete", group, before, Map.of()));
       }
-      ChunkedWrite.write(storage, deletions);
+      StoreWrites.inChunks(storage, deletions);
     }
   }
 
@@ -320,7 +320,7 @@ public final class OffsetTable implements AutoCloseable {
   private void write(Map<Key, Long> offsets) {
     List<Mutation> rows = new ArrayList<>(offsets.size());
     offsets.forEach((key, offset) -> rows.add(putOf(key, offset)));
-    ChunkedWrite.write(storage, rows);
+    StoreWrites.inChunks(storage, rows);
   }
 
   public static Mutation.Put putOf(String group, QueueId queue, long offset) {

@@ -18,7 +18,6 @@ import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.ReadRules;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.ServerPush;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
@@ -136,7 +135,7 @@ public record BrokerGroupDirectory(
      */
     private static Map<QueueId, Long> inTopics(Map<QueueId, Long> all) {
       Map<QueueId, Long> some = new LinkedHashMap<>(all);
-      some.keySet().removeIf(queue -> queue.topic().contains(":"));
+      some.keySet().removeIf(queue -> TopicNames.isRepartitionTopic(queue.topic()));
       return some;
     }
 
@@ -145,9 +144,7 @@ public record BrokerGroupDirectory(
       Map<QueueId, Long> committed = of(consumerGroup);
       Map<QueueId, Place> places = new LinkedHashMap<>();
       for (String name : topicNames) {
-        TopicConfig topic = topics.find(name);
-        for (int number = 0; topic != null && number < topic.readQueues(); number++) {
-          QueueId queue = new QueueId(name, number);
+        for (QueueId queue : topics.readQueues(name)) {
           places.put(queue, place(queue, committed.get(queue)));
         }
       }

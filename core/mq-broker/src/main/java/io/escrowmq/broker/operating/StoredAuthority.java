@@ -3,7 +3,6 @@ package io.escrowmq.broker.operating;
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.jobs.JobTable;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -42,7 +41,6 @@ public final class StoredAuthority implements Authority {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredAuthority.class);
 
-  private final Storage storage;
   private final SecuritySettings settings;
   private final boolean fourEyes;
   private final StoredAuditLog audit;
@@ -67,7 +65,7 @@ public final class StoredAuthority implements Authority {
    */
   public StoredAuthority(
       Storage storage, SecuritySettings settings, boolean fourEyes, StoredAuditLog audit) {
-    this.storage = storage;
+
     this.settings = settings;
     this.fourEyes = fourEyes;
     this.audit = audit;
@@ -285,17 +283,14 @@ public final class StoredAuthority implements Authority {
               "Use patterns (Topic:orders-*) instead of single names.");
         }
         Bytes key = AclCodec.key(acl.user());
-        BrokerExceptions.await(
-            storage.write(
-                WriteBatch.of(
-                    acl.isEmpty()
-                        ? new Mutation.Delete(AclCodec.TABLE, key)
-                        : new Mutation.Put(AclCodec.TABLE, key, value),
-                    audit.record(
-                        "rights.update",
-                        acl.user(),
-                        AuditDescriptions.of(acls.get(acl.user())),
-                        AuditDescriptions.of(acl)))));
+        audit.writeWithRecord(
+            acl.isEmpty()
+                ? new Mutation.Delete(AclCodec.TABLE, key)
+                : new Mutation.Put(AclCodec.TABLE, key, value),
+            "rights.update",
+            acl.user(),
+            AuditDescriptions.of(acls.get(acl.user())),
+            AuditDescriptions.of(acl));
         if (acl.isEmpty()) {
           acls.remove(acl.user());
         } else {

@@ -13,7 +13,6 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -67,9 +66,7 @@ public record StoredRequestModes(
         find(mode.consumerGroup(), mode.topic())
             .map(StoredRequestModes::described)
             .orElse(Map.of());
-    Mutation record =
-        audit.record("group.request-mode", mode.consumerGroup(), before, described(mode));
-    BrokerExceptions.await(storage.write(WriteBatch.of(put, record)));
+    audit.writeWithRecord(put, "group.request-mode", mode.consumerGroup(), before, described(mode));
     LOG.info(
         "request mode changed: group {} now {} topic {}",
         mode.consumerGroup(),

@@ -11,7 +11,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -52,29 +51,25 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
           "the value of " + key + " is too large: " + text.size() + " bytes",
           "The limit is " + Tables.MAX_VALUE_BYTES + " bytes.");
     }
-    BrokerExceptions.await(
-        storage.write(
-            WriteBatch.of(
-                new Mutation.Put(TABLE, rowKey(namespace, key), text),
-                record("value.set", namespace, key, Map.of("bytes", text.size())))));
+    Mutation put = new Mutation.Put(TABLE, rowKey(namespace, key), text);
+    write(put, "value.set", namespace, key, Map.of("bytes", text.size()));
   }
 
   /**
-   * Builds an audit record with only the value's length, because the value may contain anything.
+   * Writes a change with its audit record. The record has only the length of the value, because a
+   * value may contain secrets.
    */
-  private Mutation record(String action, String namespace, String key, Map<String, ?> after) {
+  private void write(
+      Mutation change, String action, String namespace, String key, Map<String, ?> after) {
     Map<String, ?> before =
         find(namespace, key).map(text -> Map.of("bytes", Bytes.utf8(text).size())).orElse(Map.of());
-    return audit.record(action, namespace + "/" + key, before, after);
+    audit.writeWithRecord(change, action, namespace + "/" + key, before, after);
   }
 
   @Override
   public void remove(String namespace, String key) {
-    BrokerExceptions.await(
-        storage.write(
-            WriteBatch.of(
-                new Mutation.Delete(TABLE, rowKey(namespace, key)),
-                record("value.delete", namespace, key, Map.of()))));
+    Mutation deletion = new Mutation.Delete(TABLE, rowKey(namespace, key));
+    write(deletion, "value.delete", namespace, key, Map.of());
   }
 
   private static Bytes rowKey(String namespace, String key) {

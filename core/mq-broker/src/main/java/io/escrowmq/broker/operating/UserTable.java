@@ -4,7 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.encryption.EncryptionKey;
 import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.broker.encryption.KeyRingSource;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -74,9 +74,8 @@ public final class UserTable {
    */
   public static SortedMap<String, Integer> countByKey(Tables tables, int limit) {
     SortedMap<String, Integer> counts = new TreeMap<>();
-    TableScan.pages(
+    TableScan.rows(
             tables, UserCodec.TABLE, Bytes.EMPTY, Optional.empty(), Math.min(limit, ROWS_PER_BATCH))
-        .flatMap(List::stream)
         .limit(limit)
         .forEach(row -> counts.merge(EncryptedUserCodec.keyId(row), 1, Integer::sum));
     return counts;
@@ -127,14 +126,14 @@ public final class UserTable {
 
   /** Stores a user, together with the other mutations of the batch. */
   synchronized void put(User user, WriteBatch.Builder batch) {
-    BrokerExceptions.await(storage.write(batch.add(row(user)).build()));
+    StoreWrites.atomic(storage, batch.add(row(user)).build());
     keyIdByUser.put(user.name(), reading.keys().active().id());
   }
 
   /** Deletes a user, together with the other mutations of the batch. */
   synchronized void delete(String name, WriteBatch.Builder batch) {
     batch.add(new Mutation.Delete(UserCodec.TABLE, UserCodec.key(name)));
-    BrokerExceptions.await(storage.write(batch.build()));
+    StoreWrites.atomic(storage, batch.build());
     keyIdByUser.remove(name);
   }
 
@@ -219,7 +218,7 @@ public final class UserTable {
     }
     String action = target.equals(KeyRing.PLAINTEXT) ? "secrets.decrypt" : "secrets.encrypt";
     batch.add(audit.record(action, target, before, Map.of(target, names.size())));
-    if (!BrokerExceptions.await(storage.write(batch.build())).applied()) {
+    if (!StoreWrites.atomic(storage, batch.build()).applied()) {
       return false;
     }
     names.forEach(name -> keyIdByUser.put(name, target));

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.pop;
 
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -63,6 +63,6 @@ final class PopQueues {
     });
     CompletableFuture.allOf(unloaded.toArray(CompletableFuture[]::new)).join();
     Storage storage = dependencies.readContext().storage();
-    ChunkedWrite.write(storage, PopRows.deletionsOf(storage.tables(), group));
+    StoreWrites.inChunks(storage, PopRows.deletionsOf(storage.tables(), group));
   }
 }

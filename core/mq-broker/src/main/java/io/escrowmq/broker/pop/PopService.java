@@ -19,7 +19,6 @@ import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.RequestModes;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,12 +97,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   public Set<QueueId> watchedQueues() {
     Set<QueueId> all = new HashSet<>();
-    for (String name : waiters.watchedTopics()) {
-      TopicConfig topic = readContext.checks().topics().find(name);
-      for (int queue = 0; topic != null && queue < topic.readQueues(); queue++) {
-        all.add(new QueueId(name, queue));
-      }
-    }
+    waiters.watchedTopics().forEach(it -> all.addAll(readContext.checks().topics().readQueues(it)));
     return all;
   }
 

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -87,7 +87,7 @@ final class PopStateWriter {
   /** Writes all pending changes. Blocks. */
   void write(PopQueueState state, boolean requiresDurability) {
     long offset = state.committed();
-    var _ = BrokerExceptions.await(storage.write(batch(state, offset, requiresDurability)));
+    var _ = StoreWrites.atomic(storage, batch(state, offset, requiresDurability));
     setWrittenPosition(state.cursor(), offset);
     clearPending();
   }

@@ -10,7 +10,6 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
@@ -45,8 +44,7 @@ public record ReadContext(
    */
   int settleableQueues(String group, String topic) {
     admissionControl.checkOpen();
-    TopicConfig found = checks.groups().contains(group) ? checks.topics().find(topic) : null;
-    return found == null ? 0 : Math.max(found.readQueues(), found.writeQueues());
+    return checks.groups().contains(group) ? checks.topics().queueCount(topic) : 0;
   }
 
   /**

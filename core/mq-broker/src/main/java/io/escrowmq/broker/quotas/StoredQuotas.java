@@ -1,7 +1,6 @@
 package io.escrowmq.broker.quotas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.runtime.TableScan;
@@ -18,7 +17,6 @@ import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,6 @@ public final class StoredQuotas implements QuotaAdmin {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredQuotas.class);
 
-  private final Storage storage;
   private final StoredAuditLog audit;
   private final TopicManager topics;
   private final boolean authenticates;
@@ -56,7 +53,7 @@ public final class StoredQuotas implements QuotaAdmin {
       boolean authenticates,
       BrokerRuntime runtime,
       SenderContentionDetector contention) {
-    this.storage = storage;
+
     this.audit = audit;
     this.topics = topics;
     this.authenticates = authenticates;
@@ -138,10 +135,7 @@ public final class StoredQuotas implements QuotaAdmin {
 
   private void write(Mutation change, String action, QuotaEntity entity, QuotaLimits after) {
     QuotaLimits before = quotas.getOrDefault(entity, QuotaLimits.NONE);
-    BrokerExceptions.await(
-        storage.write(
-            WriteBatch.of(
-                change, audit.record(action, entity.text(), describe(before), describe(after)))));
+    audit.writeWithRecord(change, action, entity.text(), describe(before), describe(after));
     Map<QuotaEntity, QuotaLimits> changed = new TreeMap<>(quotas);
     changed.compute(entity, (_, _) -> after.isEmpty() ? null : after);
     apply(changed);

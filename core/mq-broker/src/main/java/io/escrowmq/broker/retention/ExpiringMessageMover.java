@@ -2,12 +2,11 @@ package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -75,8 +74,7 @@ record ExpiringMessageMover(
         .map(blocks -> new QueueBounds(blocks.startOffset(), Math.min(end, blocks.endOffset())))
         .filter(expired -> expired.size() > 0)
         .ifPresent(expired -> {
-          BrokerExceptions.await(
-              storage.write(WriteBatch.of(new Mutation.Trim(queue, expired.max()))));
+          StoreWrites.atomic(storage, new Mutation.Trim(queue, expired.max()));
           consumers.forgotten(Map.of(queue, expired));
         });
   }

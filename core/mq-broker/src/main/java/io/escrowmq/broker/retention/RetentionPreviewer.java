@@ -1,5 +1,6 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
 import io.escrowmq.broker.topics.StoredQueues;
@@ -12,7 +13,6 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,12 +146,9 @@ final class RetentionPreviewer {
 
   private OptionalLong oldestRemainingMs() {
     return newMinOffsets.entrySet().stream()
-        .flatMapToLong(it -> {
-          try (MessageBatch batch = log.read(it.getKey(), it.getValue(), new ReadLimits(1, 1))) {
-            return Arrays.stream(
-                batch.messages().stream().mapToLong(Message::storeTimeMs).toArray());
-          }
-        })
+        .map(it -> MessageLookups.firstFrom(log, it.getKey(), it.getValue(), Message::storeTimeMs))
+        .flatMap(Optional::stream)
+        .mapToLong(Long::longValue)
         .min();
   }
 }

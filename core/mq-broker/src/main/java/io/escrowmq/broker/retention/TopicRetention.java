@@ -2,7 +2,7 @@ package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.StoredQueues;
 import io.escrowmq.broker.topics.TopicManager;
@@ -124,7 +124,7 @@ public record TopicRetention(
     if (deleted.isEmpty() || !policy.equals(topics.cleanupPolicyOf(topic))) {
       return 0;
     }
-    ChunkedWrite.write(storage, trims);
+    StoreWrites.inChunks(storage, trims);
     readers.forgotten(deleted);
     return deleted.values().stream().mapToLong(QueueBounds::size).sum();
   }

@@ -1,14 +1,11 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +57,7 @@ public final class TopicSizes {
     List<SizeSpan> known = stored(queue);
     List<SizeSpan> measured = meter.measure(queue, after(spans, bounds), known);
     if (!measured.equals(known)) {
-      BrokerExceptions.await(storage.write(WriteBatch.of(QueueSizeRows.write(queue, measured))));
+      StoreWrites.atomic(storage, QueueSizeRows.write(queue, measured));
     }
     spans.addAll(measured);
     return spans;
@@ -81,12 +78,11 @@ public final class TopicSizes {
   /** Deletes the measurements of all other topics. */
   void retainOnly(Set<String> topics) {
     bytesByTopic.keySet().retainAll(topics);
-    ChunkedWrite.write(
+    StoreWrites.deleteRows(
         storage,
+        QueueSizeRows.TABLE,
         TableScan.all(storage.tables(), QueueSizeRows.TABLE).stream()
-            .filter(row -> !topics.contains(QueueSizeRows.queueOf(row).topic()))
-            .<Mutation>map(row -> new Mutation.Delete(QueueSizeRows.TABLE, row.key()))
-            .toList());
+            .filter(row -> !topics.contains(QueueSizeRows.queueOf(row).topic())));
   }
 
   /**

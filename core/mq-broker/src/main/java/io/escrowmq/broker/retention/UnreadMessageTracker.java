@@ -6,7 +6,7 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -16,7 +16,6 @@ import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -179,7 +178,7 @@ public record UnreadMessageTracker(
               ? "no consumer had read"
               : "group " + sum.consumerGroup() + " had not read");
     }
-    BrokerExceptions.await(storage.write(batch.build()));
+    StoreWrites.atomic(storage, batch.build());
   }
 
   private Optional<Unread> known(Unread unread) {
@@ -194,12 +193,11 @@ public record UnreadMessageTracker(
   /** Deletes loss records that are older than {@link #REPORT_RETENTION}. */
   public synchronized void deleteOldRecords() {
     long beforeMs = clock.storedBefore(REPORT_RETENTION);
-    ChunkedWrite.write(
+    StoreWrites.deleteRows(
         storage,
+        UnreadDeletionRows.TABLE,
         TableScan.all(storage.tables(), UnreadDeletionRows.TABLE).stream()
-            .filter(row -> UnreadDeletionRows.lastMs(row) < beforeMs)
-            .<Mutation>map(row -> new Mutation.Delete(UnreadDeletionRows.TABLE, row.key()))
-            .toList());
+            .filter(row -> UnreadDeletionRows.lastMs(row) < beforeMs));
   }
 
   @Override

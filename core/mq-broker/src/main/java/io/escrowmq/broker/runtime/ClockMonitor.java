@@ -5,7 +5,6 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.ClockStep;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -136,10 +135,7 @@ public final class ClockMonitor implements AutoCloseable {
     Bytes value = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(nowMs).array());
     long storeMs;
     try {
-      storeMs =
-          BrokerExceptions.await(
-                  storage.write(WriteBatch.of(new Mutation.Put(TABLE, STARTED, value))))
-              .storeTimeMs();
+      storeMs = StoreWrites.atomic(storage, new Mutation.Put(TABLE, STARTED, value)).storeTimeMs();
     } catch (StorageException | BrokerException e) {
       LOG.warn(
           "cannot determine whether the clock was set back while the server was down: {}",

@@ -19,7 +19,13 @@ public final class TableScan {
   }
 
   public static List<TableRow> all(Tables tables, String table, Bytes prefix) {
-    return pages(tables, table, prefix, Optional.empty(), PAGE_SIZE).flatMap(List::stream).toList();
+    return rows(tables, table, prefix, Optional.empty(), PAGE_SIZE).toList();
+  }
+
+  /** Returns the rows after a key. Later pages are read on demand. */
+  public static Stream<TableRow> rows(
+      Tables tables, String table, Bytes prefix, Optional<Bytes> after, int pageSize) {
+    return pages(tables, table, prefix, after, pageSize).flatMap(List::stream);
   }
 
   /** Returns the non-empty pages of rows after a key. Later pages are read on demand. */

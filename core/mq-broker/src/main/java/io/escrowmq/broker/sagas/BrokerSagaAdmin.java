@@ -177,9 +177,7 @@ public record BrokerSagaAdmin(
 
   @Override
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
-    return dependencies.messageEncoder().topics().isSagaTopic(TOPIC)
-        ? SagaChecks.read(body, systemFlag).topics()
-        : List.of();
+    return SagaChecks.topicsOf(TOPIC, body, systemFlag, dependencies.messageEncoder().topics());
   }
 
   @Override

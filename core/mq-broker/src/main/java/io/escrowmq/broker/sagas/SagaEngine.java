@@ -5,6 +5,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -248,8 +249,7 @@ public final class SagaEngine implements AutoCloseable {
    * in flight.
    */
   private void load() {
-    long storeMs =
-        BrokerExceptions.await(dependencies.storage().write(SagaTables.barrier())).storeTimeMs();
+    long storeMs = StoreWrites.atomic(dependencies.storage(), SagaTables.barrier()).storeTimeMs();
     cache.clear();
     metrics.progress = tables.progress();
     clock.start(metrics.progress.timerMs());

@@ -1,11 +1,11 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
-import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.OwnCommand;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import java.util.Map;
 import java.util.Optional;
@@ -107,10 +107,8 @@ final class SagaMetrics {
   }
 
   private static long waitedMs(MessageLog log, long offset, long nowMs) {
-    try (MessageBatch next = log.read(SagaTables.EVENTS, offset, new ReadLimits(1, 1))) {
-      return next.messages().isEmpty()
-          ? 0
-          : Math.max(0, nowMs - next.messages().getFirst().storeTimeMs());
-    }
+    return MessageLookups.firstFrom(log, SagaTables.EVENTS, offset, Message::storeTimeMs)
+        .map(storeMs -> Math.max(0, nowMs - storeMs))
+        .orElse(0L);
   }
 }

@@ -2,8 +2,8 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -134,8 +134,7 @@ public final class DelayRescheduler {
     if (changes.isEmpty()) {
       return;
     }
-    WriteReceipt receipt =
-        BrokerExceptions.await(storage.write(new WriteBatch(changes, Optional.empty())));
+    WriteReceipt receipt = StoreWrites.atomic(storage, new WriteBatch(changes, Optional.empty()));
     for (int i = 0; i < changes.size(); i++) {
       if (receipt.outcome(i).result() == Outcome.Result.APPLIED
           && changes.get(i) instanceof Mutation.Reschedule change) {

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.runtime.BrokerCounters;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -267,7 +267,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private void release(List<Due> due) {
     WriteBatch.Builder batch = WriteBatch.builder();
     due.forEach(one -> batch.add(new Mutation.Release(one.id())));
-    WriteReceipt receipt = BrokerExceptions.await(storage.write(batch.build()));
+    WriteReceipt receipt = StoreWrites.atomic(storage, batch.build());
     long released =
         receipt.outcomes().stream()
             .filter(outcome -> outcome.result() == Outcome.Result.APPLIED)

@@ -4,6 +4,7 @@ import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -19,7 +20,6 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -175,16 +175,11 @@ public final class IdempotentMessageWriter {
     }
     // Fall back to a search by unique key. A message gets a new position when it moves into a
     // block, and a store that an older server version copied lacks the positions of released holds.
-    MessageIndex.Query query =
-        new MessageIndex.Query(
-            resent.topic(),
-            MessageIndex.Field.UNIQUE_ID,
-            resent.uniqueKey().orElse(""),
-            Math.max(0, status.decidedAtMs()),
-            Long.MAX_VALUE,
-            1,
-            Optional.empty());
-    return storage.index().find(query).messages().stream().findFirst();
+    String uniqueKey = resent.uniqueKey().orElse("");
+    long fromMs = Math.max(0, status.decidedAtMs());
+    return MessageLookups.byUniqueKey(storage.index(), resent.topic(), uniqueKey, fromMs, 1)
+        .stream()
+        .findFirst();
   }
 
   private static SendReceipt heldReceipt(Message message, HoldId id) {

@@ -8,7 +8,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
-import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -29,18 +28,20 @@ public final class SagaChecks {
         : List.of();
   }
 
-  /** Returns the topics that a stored saga message names; empty for a message of another topic. */
-  public static List<String> topicsOf(Message stored, TopicManager topicManager) {
-    return topicManager.isSagaTopic(stored.topic())
-        ? read(stored.body(), stored.systemFlag()).topics()
-        : List.of();
+  /**
+   * Returns the topics that a saga start or step reply names; empty for a message that is not sent
+   * to the saga topic.
+   */
+  public static List<String> topicsOf(
+      String topic, ByteBuffer body, int systemFlag, TopicManager topicManager) {
+    return topicManager.isSagaTopic(topic) ? read(body, systemFlag).topics() : List.of();
   }
 
   /**
    * Parses a message body. Throws a {@link BrokerException} if the body is neither a saga start nor
    * a step reply.
    */
-  public static SagaInputMessage read(ByteBuffer body, int systemFlag) {
+  private static SagaInputMessage read(ByteBuffer body, int systemFlag) {
     try {
       return SagaMessageParser.read(body, systemFlag);
     } catch (IllegalArgumentException e) {

@@ -5,12 +5,12 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -177,19 +177,13 @@ public final class SendDeduplicator {
   }
 
   private Optional<Message> find(Write write) {
-    MessageIndex.Query query =
-        new MessageIndex.Query(
-            write.topic(),
-            MessageIndex.Field.UNIQUE_ID,
-            write.uniqueKey(),
-            Math.max(
-                0,
-                Math.clamp(write.bornTimeMs(), 0, Math.max(0, brokerRuntime.time().nowMs()))
-                    - MAX_CLOCK_SKEW_MS),
-            Long.MAX_VALUE,
-            MAX_COMPARED,
-            Optional.empty());
-    return storage.index().find(query).messages().stream().filter(write.isCopy()).findFirst();
+    long bornMs = Math.clamp(write.bornTimeMs(), 0, Math.max(0, brokerRuntime.time().nowMs()));
+    long fromMs = Math.max(0, bornMs - MAX_CLOCK_SKEW_MS);
+    return MessageLookups.byUniqueKey(
+            storage.index(), write.topic(), write.uniqueKey(), fromMs, MAX_COMPARED)
+        .stream()
+        .filter(write.isCopy())
+        .findFirst();
   }
 
   private CompletionStage<SendReceipt> duplicateOf(Message stored) {

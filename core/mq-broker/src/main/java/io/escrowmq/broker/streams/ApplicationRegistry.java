@@ -1,7 +1,7 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -67,7 +67,7 @@ final class ApplicationRegistry {
    * serving or the application was reset.
    */
   ApplicationState require(String name, String id) {
-    dependencies.readContext().admissionControl().checkOpen();
+    dependencies.checkOpen();
     ApplicationState application = known.get(name);
     if (application == null
         || application.row().resetting()
@@ -122,11 +122,11 @@ final class ApplicationRegistry {
     if (before.isEmpty() || !before.get().row().equals(row)) {
       WriteBatch.Builder batch = WriteBatch.builder().add(StreamTables.put(row));
       started.forEach(it -> batch.add(StreamTables.put(name, it)));
-      BrokerExceptions.await(dependencies.readContext().storage().write(batch.build()));
+      StoreWrites.atomic(dependencies.storage(), batch.build());
       before.ifPresent(it -> it.progress.planChanged(dependencies.steadyMs()));
       before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
       find(name).ifPresent(it -> started.forEach(it::stored));
-      before.ifPresent(it -> it.deleteObsoleteOffsets(dependencies.readContext().offsets()));
+      before.ifPresent(it -> it.deleteObsoleteOffsets(dependencies.offsets()));
       before.ifPresent(this::deleteMarkedStores);
     }
   }
@@ -162,7 +162,7 @@ final class ApplicationRegistry {
 
   /** Protects the state of an SQL job from an application that has the same name by mistake. */
   private void checkNotNamedAfterJob(String name, Plan plan) {
-    GroupConfig group = dependencies.readContext().checks().groups().stored(name);
+    GroupConfig group = dependencies.checks().groups().stored(name);
     if (group != null
         && group.others().containsKey(StoredJob.GROUP_SETTING)
         && !plan.description().contains("Version: " + StoredJob.LOGIN_PREFIX)) {
@@ -180,7 +180,7 @@ final class ApplicationRegistry {
           "Reset one that is no longer needed, or raise escrowmq.streams.max-applications.");
     }
     if (!dependencies.groups().members(name).isEmpty()
-        || !dependencies.readContext().offsets().all(name).isEmpty()) {
+        || !dependencies.offsets().all(name).isEmpty()) {
       throw new StreamRejectedException(
           "the consumer group "
               + name
@@ -208,7 +208,7 @@ final class ApplicationRegistry {
           .admission()
           .checkTakesPlainMessages(dependencies.topicManager().requireOpenForSend(topic));
     }
-    dependencies.readContext().checks().ensure(row.name());
+    dependencies.checks().ensure(row.name());
     for (String topic : plan.outputs()) {
       if (dependencies.topicManager().find(topic) == null) {
         TopicConfig _ =
@@ -248,9 +248,9 @@ final class ApplicationRegistry {
             size.rows(),
             "bytes",
             size.bytes());
-    Mutation record = dependencies.audit().record("streams.reset", row.name(), before, Map.of());
-    BrokerExceptions.await(
-        dependencies.readContext().storage().write(WriteBatch.of(StreamTables.put(row), record)));
+    dependencies
+        .audit()
+        .writeWithRecord(StreamTables.put(row), "streams.reset", row.name(), before, Map.of());
     application.stored(row);
   }
 
@@ -260,14 +260,14 @@ final class ApplicationRegistry {
   private void deleteData(ApplicationRow row) {
     dependencies.tables().deleteAll(StreamTables.TASKS, row.name());
     dependencies.tables().deleteAll(StreamTables.STATE, row.name());
-    dependencies.readContext().offsets().delete(row.name());
+    dependencies.offsets().delete(row.name());
     List<Mutation> rest = new ArrayList<>();
     for (Plan.Step step : row.everyStep()) {
       for (int partition = 0;
           step.handsOver() && partition < row.layout().partitions();
           partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step.name()), partition);
-        QueueBounds bounds = dependencies.readContext().log().bounds(queue);
+        QueueBounds bounds = dependencies.log().bounds(queue);
         if (bounds.size() > 0) {
           rest.add(new Mutation.Trim(queue, bounds.max()));
         }
@@ -276,8 +276,8 @@ final class ApplicationRegistry {
     // Empty the retry topic too. The inputs will be read again, so the resent dead letters in the
     // retry topic would be counted twice.
     QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
-    rest.add(new Mutation.Trim(retries, dependencies.readContext().log().bounds(retries).max()));
+    rest.add(new Mutation.Trim(retries, dependencies.log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));
-    ChunkedWrite.write(dependencies.readContext().storage(), rest);
+    StoreWrites.inChunks(dependencies.storage(), rest);
   }
 }

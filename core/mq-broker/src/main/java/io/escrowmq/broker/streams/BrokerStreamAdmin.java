@@ -2,7 +2,7 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
@@ -60,7 +60,7 @@ record BrokerStreamAdmin(
       }
     }
     ApplicationRow row = application.row();
-    Map<QueueId, Long> offsets = dependencies.readContext().offsets().all(row.name());
+    Map<QueueId, Long> offsets = dependencies.offsets().all(row.name());
     for (String step : row.plan().handOvers()) {
       for (int partition = 0; partition < row.layout().partitions(); partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step), partition);
@@ -98,7 +98,7 @@ record BrokerStreamAdmin(
   @Override
   public List<TaskName> resume(String application, String task, boolean skip) {
     return StreamEngine.serve(() -> {
-      dependencies.readContext().admissionControl().checkOpen();
+      dependencies.checkOpen();
       return applicationRegistry
           .find(application)
           .map(it -> resume(it, task, skip))
@@ -138,8 +138,7 @@ record BrokerStreamAdmin(
             .audit()
             .record(
                 skip ? "streams.skip" : "streams.resume", application.name(), details, Map.of()));
-    if (!BrokerExceptions.await(dependencies.readContext().storage().write(batch.build()))
-        .applied()) {
+    if (!StoreWrites.atomic(dependencies.storage(), batch.build()).applied()) {
       throw new BrokerException(
           ErrorCode.OVERLOADED,
           "task " + name + " was changed concurrently",
@@ -151,7 +150,7 @@ record BrokerStreamAdmin(
   @Override
   public boolean reset(String application) {
     return StreamEngine.serve(() -> {
-      dependencies.readContext().admissionControl().checkOpen();
+      dependencies.checkOpen();
       Optional<ApplicationState> found = applicationRegistry.find(application);
       found.ifPresent(applicationRegistry::reset);
       return found.isPresent();

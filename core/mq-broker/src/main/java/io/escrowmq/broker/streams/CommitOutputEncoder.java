@@ -86,11 +86,7 @@ final class CommitOutputEncoder {
   List<Mutation> encode(List<Commit.Output> outputs) {
     batching =
         outputs.size() > 1
-            && dependencies
-                .readContext()
-                .storage()
-                .capabilities()
-                .contains(Capability.RECORD_BATCHES);
+            && dependencies.storage().capabilities().contains(Capability.RECORD_BATCHES);
     outputs.forEach(this::add);
     for (Target target :
         Stream.concat(topics.values().stream(), steps.values().stream()).toList()) {

@@ -1,11 +1,9 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -14,43 +12,34 @@ import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 
 /** Looks up the queues that stream applications read. Thread-safe; blocks. */
 record InputQueues(StreamEngine.Dependencies dependencies) {
   List<QueueId> of(String topic) {
-    int count =
-        dependencies.topicManager().configured(topic).map(TopicConfig::readQueues).orElse(0);
-    return IntStream.range(0, count).mapToObj(it -> new QueueId(topic, it)).toList();
+    return dependencies.topicManager().readQueues(topic);
   }
 
   QueueBounds bounds(QueueId queue) {
-    return dependencies.readContext().log().bounds(queue);
+    return dependencies.log().bounds(queue);
   }
 
   /**
    * Returns a time of the first message at or after an offset, or {@link Long#MAX_VALUE} if there
    * is none.
    */
-  long firstTimeMs(QueueId queue, long offset, ToLongFunction<Message> time) {
+  long firstTimeMs(QueueId queue, long offset, Function<Message, Long> time) {
     QueueBounds bounds = bounds(queue);
     if (bounds.sizeFrom(offset) == 0) {
       return Long.MAX_VALUE;
     }
-    try (MessageBatch first =
-        dependencies
-            .readContext()
-            .log()
-            .read(queue, Math.max(offset, bounds.min()), new ReadLimits(1, 1))) {
-      return first.messages().stream().mapToLong(time).findFirst().orElse(Long.MAX_VALUE);
-    }
+    return MessageLookups.firstFrom(dependencies.log(), queue, Math.max(offset, bounds.min()), time)
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Like {@link #firstTimeMs} for the store time, but never waits for the archive's bucket. */
   long estimatedStoreMs(QueueId queue, long offset) {
     return dependencies
-        .readContext()
         .storage()
         .archive()
         .estimatedStoreMs(queue, Math.max(offset, bounds(queue).min()))
@@ -58,7 +47,7 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
   }
 
   private long archivedBelow(QueueId queue) {
-    return dependencies.readContext().storage().archivedBelow(queue);
+    return dependencies.storage().archivedBelow(queue);
   }
 
   /**
@@ -102,7 +91,7 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
       long position =
           startMs == Open.Definition.NOW
               ? bounds(queue).max()
-              : dependencies.readContext().log().offsetAt(queue, startMs);
+              : dependencies.log().offsetAt(queue, startMs);
       rows.add(
           TaskRow.first(new TaskName(topic, queue.queue()), position, Math.min(startMs, nowMs)));
     }

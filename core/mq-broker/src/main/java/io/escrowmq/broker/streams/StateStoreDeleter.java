@@ -2,7 +2,7 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
@@ -43,7 +43,7 @@ record StateStoreDeleter(StreamTables tables, ApplicationState application) {
           .filter(TaskName::isPartition)
           .forEach(this::deleteIn);
       ApplicationRow completed = StoreDeletion.completed(application.row());
-      BrokerExceptions.await(tables.storage().write(WriteBatch.of(StreamTables.put(completed))));
+      StoreWrites.atomic(tables.storage(), StreamTables.put(completed));
       application.stored(completed);
     } finally {
       application.changeLock.unlock();
@@ -61,7 +61,6 @@ record StateStoreDeleter(StreamTables tables, ApplicationState application) {
               StreamTables.stateKey(applicationPrefix, prefix),
               Optional.empty(),
               PAGE_ROWS)
-          .filter(page -> !page.isEmpty())
           .forEach(page -> delete(partition, page));
     }
   }
@@ -75,7 +74,7 @@ record StateStoreDeleter(StreamTables tables, ApplicationState application) {
             rows.stream().mapToLong(it -> it.key().size() - prefixBytes + it.value().size()).sum());
     TaskRow written =
         DecisionLoop.runBlocking(
-            batch -> BrokerExceptions.await(tables.storage().write(batch)),
+            batch -> StoreWrites.atomic(tables.storage(), batch),
             () -> tables.tasks(application.name(), List.of(partition)),
             (stored, _) -> {
               TaskRow next =

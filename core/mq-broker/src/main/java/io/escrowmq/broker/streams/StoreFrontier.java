@@ -1,6 +1,6 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -65,8 +65,7 @@ final class StoreFrontier {
     begun = number;
     long steadyMs = dependencies.steadyMs();
     long submittedMs = dependencies.nowMs();
-    long storeMs =
-        BrokerExceptions.await(dependencies.readContext().storage().write(BARRIER)).storeTimeMs();
+    long storeMs = StoreWrites.atomic(dependencies.storage(), BARRIER).storeTimeMs();
     // After the clock was set back, all new messages get the same store time. The frontier is then
     // placed just after that time, so that these messages need not wait until the clock has caught
     // up.

@@ -83,8 +83,7 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
       List<Commit.Change> some =
           sample.subList(from, Math.min(sample.size(), from + LOOKUP_BATCH_SIZE));
       List<Bytes> keys = some.stream().map(it -> StreamTables.stateKey(prefix, it.key())).toList();
-      Map<Bytes, TableRow> found =
-          dependencies.readContext().storage().tables().getAll(StreamTables.STATE, keys);
+      Map<Bytes, TableRow> found = dependencies.storage().tables().getAll(StreamTables.STATE, keys);
       for (int i = 0; i < keys.size(); i++) {
         TableRow row = found.get(keys.get(i));
         if (some.get(i).bytesBefore()
@@ -150,13 +149,13 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
       application.publishOffset(
           new QueueId(name.topic(), name.number()),
           row.progress().position(TaskRow.SOURCE),
-          dependencies.readContext().offsets());
+          dependencies.offsets());
     } else if (!row.progress().positions().isEmpty()) {
       for (String step : application.row().plan().handOvers()) {
         application.publishOffset(
             new QueueId(application.row().handOverTopic(step), name.number()),
             row.progress().position(TaskRow.input(step, dependencies.broker())),
-            dependencies.readContext().offsets());
+            dependencies.offsets());
       }
     }
   }

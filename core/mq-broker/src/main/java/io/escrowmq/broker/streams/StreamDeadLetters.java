@@ -2,15 +2,14 @@ package io.escrowmq.broker.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -20,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -112,12 +112,9 @@ final class StreamDeadLetters {
     TaskName source = deadLetter.source();
     if (application.plan().inputs().contains(source.topic())) {
       QueueId queue = new QueueId(source.topic(), source.number());
-      try (MessageBatch batch =
-          dependencies.readContext().log().read(queue, deadLetter.offset(), new ReadLimits(1, 1))) {
-        if (!batch.messages().isEmpty()
-            && batch.messages().getFirst().queueOffset() == deadLetter.offset()) {
-          return batch.messages().getFirst().copy();
-        }
+      Optional<Message> found = MessageLookups.at(dependencies.log(), queue, deadLetter.offset());
+      if (found.isPresent()) {
+        return found.get();
       }
     }
     throw new StreamRejectedException(

@@ -1,14 +1,18 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -19,6 +23,7 @@ import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -70,6 +75,26 @@ public final class StreamEngine implements StreamServices {
       ClockMonitor clock) {
     StreamTables tables() {
       return new StreamTables(readContext.storage());
+    }
+
+    BlockStorage storage() {
+      return readContext.storage();
+    }
+
+    MessageLog log() {
+      return readContext.log();
+    }
+
+    OffsetTable offsets() {
+      return readContext.offsets();
+    }
+
+    ReadChecks checks() {
+      return readContext.checks();
+    }
+
+    void checkOpen() {
+      readContext.admissionControl().checkOpen();
     }
 
     TopicManager topicManager() {
@@ -175,7 +200,7 @@ public final class StreamEngine implements StreamServices {
   @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
-      dependencies.readContext().admissionControl().checkOpen();
+      dependencies.checkOpen();
       request.definition().ifPresent(it -> applicationRegistry.define(request.application(), it));
       Optional<ApplicationRow> row =
           applicationRegistry.find(request.application()).map(ApplicationState::row);
@@ -203,8 +228,7 @@ public final class StreamEngine implements StreamServices {
       ApplicationState application =
           applicationRegistry.require(request.application(), request.id());
       ReadState.Answer answer =
-          new StateReader(dependencies.readContext().storage().tables(), application.name())
-              .answer(request);
+          new StateReader(dependencies.storage().tables(), application.name()).answer(request);
       List<TaskName> names = request.owned().stream().map(Take.Held::name).toList();
       return names.isEmpty()
               || request.isOwned(dependencies.tables().tasks(application.name(), names).rows())
@@ -308,7 +332,7 @@ public final class StreamEngine implements StreamServices {
   private List<TaskRow> acquireTasks(
       ApplicationState application, List<TaskName> names, Set<Take.Held> held) {
     return DecisionLoop.runBlocking(
-        batch -> BrokerExceptions.await(dependencies.readContext().storage().write(batch)),
+        batch -> StoreWrites.atomic(dependencies.storage(), batch),
         () -> dependencies.tables().tasks(application.name(), names),
         (stored, _) -> takeOver(application, names, held, stored));
   }
@@ -368,11 +392,7 @@ public final class StreamEngine implements StreamServices {
     long position =
         name.isPartition()
             ? 0
-            : dependencies
-                .readContext()
-                .log()
-                .bounds(new QueueId(name.topic(), name.number()))
-                .min();
+            : dependencies.log().bounds(new QueueId(name.topic(), name.number())).min();
     return TaskRow.first(name, position, activeMs);
   }
 }

@@ -66,7 +66,7 @@ record StreamEventReader(
           waiter.await(request.waitMs());
         }
       }
-      dependencies.readContext().admissionControl().checkOpen();
+      dependencies.checkOpen();
     }
     return answer(application, request, queues);
   }
@@ -76,7 +76,7 @@ record StreamEventReader(
     for (int i = 0; i < queues.size(); i++) {
       ReadEvents.Cursor cursor = request.cursors().get(i);
       if (cursor.mostEvents() > 0
-          && dependencies.readContext().log().bounds(queues.get(i)).max() != cursor.from()) {
+          && dependencies.log().bounds(queues.get(i)).max() != cursor.from()) {
         return true;
       }
     }
@@ -89,8 +89,8 @@ record StreamEventReader(
       throw new StreamRejectedException(
           "a request may read at most " + MAX_CURSORS + " queues", "Request fewer queues.");
     }
-    Optional.ofNullable(dependencies.readContext().checks().groups().stored(application.name()))
-        .ifPresent(dependencies.readContext().checks().throttle()::admit);
+    Optional.ofNullable(dependencies.checks().groups().stored(application.name()))
+        .ifPresent(dependencies.checks().throttle()::admit);
     Map<String, String> steps = new HashMap<>();
     Map<String, String> inputs = new HashMap<>();
     List<QueueId> queues = new ArrayList<>(cursors.size());
@@ -99,9 +99,8 @@ record StreamEventReader(
           (cursor.handedOver() ? steps : inputs)
               .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
       QueueId queue = new QueueId(topic, cursor.queue());
-      if (cursor.committed() > 0
-          && cursor.committed() <= dependencies.readContext().log().bounds(queue).max()) {
-        application.publishOffset(queue, cursor.committed(), dependencies.readContext().offsets());
+      if (cursor.committed() > 0 && cursor.committed() <= dependencies.log().bounds(queue).max()) {
+        application.publishOffset(queue, cursor.committed(), dependencies.offsets());
       }
       queues.add(queue);
     }
@@ -119,11 +118,11 @@ record StreamEventReader(
     if (cursor.handedOver()) {
       return row.handOverTopic(name);
     }
-    dependencies.readContext().checks().requireConsumable(row.name(), name);
+    dependencies.checks().requireConsumable(row.name(), name);
     dependencies
         .topicManager()
         .configured(name)
-        .ifPresent(_ -> dependencies.readContext().checks().readable(name));
+        .ifPresent(_ -> dependencies.checks().readable(name));
     return name;
   }
 
@@ -148,7 +147,7 @@ record StreamEventReader(
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
-      QueueBounds bounds = dependencies.readContext().log().bounds(queues.get(i));
+      QueueBounds bounds = dependencies.log().bounds(queues.get(i));
       pages.add(
           new ReadEvents.Page(
               bounds.min(), bounds.max(), events.get(i).packed(), events.get(i).gaps()));
@@ -172,8 +171,7 @@ record StreamEventReader(
   }
 
   private boolean hasEvents(ReadEvents.Cursor cursor, QueueId queue) {
-    return cursor.mostEvents() > 0
-        && dependencies.readContext().log().bounds(queue).max() > cursor.from();
+    return cursor.mostEvents() > 0 && dependencies.log().bounds(queue).max() > cursor.from();
   }
 
   private List<QueueEvents> events(
@@ -213,7 +211,7 @@ record StreamEventReader(
     boolean withProperties =
         !cursor.handedOver() && options.withProperties().contains(cursor.name());
     EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
-    PackedEvents events = packer.read(dependencies.readContext().log());
+    PackedEvents events = packer.read(dependencies.log());
     if (!options.acceptsGaps() && !packer.gaps().isEmpty()) {
       throw new StreamRejectedException(
           "topic %s is compacted, and this release of escrowmq-streams cannot read compacted topics"
@@ -248,11 +246,7 @@ record StreamEventReader(
             new ReadEvents.Standing(
                 name,
                 known,
-                dependencies
-                    .readContext()
-                    .log()
-                    .bounds(new QueueId(name.topic(), name.number()))
-                    .max()));
+                dependencies.log().bounds(new QueueId(name.topic(), name.number())).max()));
       }
     }
     return all;

@@ -2,7 +2,7 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -77,9 +77,10 @@ record StreamTables(Storage storage) {
 
   /** Deletes all rows of an application from a table, one page at a time. */
   void deleteAll(String table, String application) {
-    TableScan.pages(storage.tables(), table, prefix(application), Optional.empty(), 512)
-        .map(page -> page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())))
-        .forEach(deletes -> ChunkedWrite.write(storage, deletes.toList()));
+    StoreWrites.deleteRows(
+        storage,
+        table,
+        TableScan.rows(storage.tables(), table, prefix(application), Optional.empty(), 512));
   }
 
   static Bytes prefix(String application) {

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -25,7 +25,7 @@ public final class StreamTaskFence {
 
   /** Raises the epoch of every task. Must run before the stream engine loads. Blocks. */
   public static void fenceAll(Storage storage) {
-    ChunkedWrite.write(
+    StoreWrites.inChunks(
         storage,
         TableScan.all(storage.tables(), StreamTables.TASKS).stream()
             .map(StreamTaskFence::fenced)

@@ -154,7 +154,7 @@ final class WriterWatermarks {
   private long handedOverMs(ApplicationState writer) {
     ApplicationRow row = writer.row();
     long lowestMs = Long.MAX_VALUE;
-    Map<QueueId, Long> offsets = dependencies.readContext().offsets().all(row.name());
+    Map<QueueId, Long> offsets = dependencies.offsets().all(row.name());
     for (String step : row.plan().handOvers()) {
       for (int partition = 0; partition < row.layout().partitions(); partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step), partition);

@@ -2,7 +2,7 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
@@ -166,7 +166,7 @@ public final class GroupTable {
     if (changes) {
       batch.add(TopicManager.putOf(retry));
     }
-    BrokerExceptions.await(storage.write(batch.build()));
+    StoreWrites.atomic(storage, batch.build());
     if (changes) {
       topicManager.written(retry);
     }
@@ -175,11 +175,9 @@ public final class GroupTable {
 
   /** Deletes a group's row for an operator. Blocks. */
   public synchronized void remove(String group) {
-    BrokerExceptions.await(
-        storage.write(
-            WriteBatch.of(
-                new Mutation.Delete(TABLE, GroupCodec.key(group)),
-                audit.record("group.delete", group, AuditDescriptions.of(find(group)), Map.of()))));
+    Mutation deletion = new Mutation.Delete(TABLE, GroupCodec.key(group));
+    audit.writeWithRecord(
+        deletion, "group.delete", group, AuditDescriptions.of(find(group)), Map.of());
     groups.remove(group);
     bans.removeAll(group);
     LOG.info("consumer group {} deleted", group);

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -64,7 +64,7 @@ public final class ReadBans {
               Map.of("topic", topic, "readable", forbidden),
               Map.of("topic", topic, "readable", !forbidden)));
     }
-    BrokerExceptions.await(storage.write(batch.build()));
+    StoreWrites.atomic(storage, batch.build());
     if (forbidden) {
       topics(group).add(topic);
     } else {

@@ -3,7 +3,7 @@ package io.escrowmq.broker.topics;
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
@@ -133,8 +134,25 @@ public final class TopicManager implements TopicServices {
   /** Makes the engine's retention wait for the broker after every start. Blocks. */
   public void requireRetentionGuard() {
     if (storage.tables().get(RetentionGuard.TABLE, Bytes.utf8(RETENTION_GUARD)).isEmpty()) {
-      BrokerExceptions.await(storage.write(WriteBatch.of(RetentionGuard.require(RETENTION_GUARD))));
+      StoreWrites.atomic(storage, RetentionGuard.require(RETENTION_GUARD));
     }
+  }
+
+  /** Returns the number of queues that can have messages, or 0 if the topic does not exist. */
+  public int queueCount(String topic) {
+    TopicConfig config = topics.find(topic);
+    return config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
+  }
+
+  /** Returns the queues that {@link #queueCount} counts. */
+  public List<QueueId> allQueues(String topic) {
+    return IntStream.range(0, queueCount(topic)).mapToObj(it -> new QueueId(topic, it)).toList();
+  }
+
+  /** Returns the queues that consumers read; none if the topic does not exist. */
+  public List<QueueId> readQueues(String topic) {
+    int count = configured(topic).map(TopicConfig::readQueues).orElse(0);
+    return IntStream.range(0, count).mapToObj(it -> new QueueId(topic, it)).toList();
   }
 
   public int maxQueues() {
@@ -184,8 +202,7 @@ public final class TopicManager implements TopicServices {
     if (before != null
         && TopicAttributes.compaction(before).isEmpty()
         && TopicAttributes.compaction(topic).isPresent()
-        && IntStream.range(0, Math.max(before.readQueues(), before.writeQueues()))
-            .anyMatch(queue -> reachesIntoArchive.test(new QueueId(topic.name(), queue)))) {
+        && allQueues(topic.name()).stream().anyMatch(reachesIntoArchive)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "topic "
@@ -225,7 +242,7 @@ public final class TopicManager implements TopicServices {
             audit.record(
                 action, topic.name(), AuditDescriptions.of(before), AuditDescriptions.of(topic)));
       }
-      BrokerExceptions.await(storage.write(batch.build()));
+      StoreWrites.atomic(storage, batch.build());
       topics.put(topic);
       return before;
     }
@@ -292,7 +309,7 @@ public final class TopicManager implements TopicServices {
     // The audit record goes first, so that no queue is emptied without a record if the change needs
     // several batches.
     changes.addFirst(audit.record("topic.delete", topic, before, Map.of()));
-    ChunkedWrite.write(storage, changes);
+    StoreWrites.inChunks(storage, changes);
     LOG.info("topic {} deleted", topic);
   }
 
@@ -442,6 +459,16 @@ public final class TopicManager implements TopicServices {
         || isSagaTopic(topic)
         || topic.equals(MultiMessageCoordinator.QUEUE.topic())
         || names.isOwn(topic);
+  }
+
+  /**
+   * Whether the topic has an application's own messages. False for system topics, the trace topic,
+   * and retry and dead-letter topics, which have commands or data about other topics.
+   */
+  public boolean isApplicationTopic(String topic) {
+    return !isSystemName(topic)
+        && !topic.equals(TopicNames.TRACE)
+        && !MessageOrigin.holdsFailed(topic);
   }
 
   private void checkQueues(String topic, String queueKind, int queues) {

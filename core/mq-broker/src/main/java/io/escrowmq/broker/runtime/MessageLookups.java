@@ -1,0 +1,52 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds single messages by offset or by unique key. Every method reads the store. */
+public final class MessageLookups {
+
+  private static final ReadLimits ONE_MESSAGE = new ReadLimits(1, 1);
+
+  private MessageLookups() {}
+
+  /**
+   * Returns a value of the first message that a read from the offset finds. In a compacted queue,
+   * that message can have a higher offset.
+   *
+   * @param value must not keep the message, whose bytes are released after the call
+   */
+  public static <T> Optional<T> firstFrom(
+      MessageLog log, QueueId queue, long offset, Function<Message, T> value) {
+    try (MessageBatch batch = log.read(queue, offset, ONE_MESSAGE)) {
+      return batch.messages().stream().findFirst().map(value);
+    }
+  }
+
+  /** Returns a copy of the message at exactly this offset, or empty if there is none. */
+  public static Optional<Message> at(MessageLog log, QueueId queue, long offset) {
+    return firstFrom(log, queue, offset, Message::copy).filter(it -> it.queueOffset() == offset);
+  }
+
+  /** Returns the topic's messages that have the unique key and were stored at or after the time. */
+  public static List<Message> byUniqueKey(
+      MessageIndex index, String topic, String uniqueKey, long fromMs, int limit) {
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            topic,
+            MessageIndex.Field.UNIQUE_ID,
+            uniqueKey,
+            fromMs,
+            Long.MAX_VALUE,
+            limit,
+            Optional.empty());
+    return index.find(query).messages();
+  }
+}
