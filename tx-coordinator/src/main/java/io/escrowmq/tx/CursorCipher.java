@@ -6,7 +6,6 @@ import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -21,27 +20,24 @@ final class CursorCipher {
   private static final int TAG_BITS = 128;
 
   private final SecretKeySpec key;
-  private final SecretKeySpec nonceKey;
+  private final byte[] nonceKey;
 
   /** Creates a cipher with keys that are the same on every server of the store. */
   CursorCipher(HandleGenerator handleGenerator) {
     this.key = new SecretKeySpec(handleGenerator.keyFor("register cursor"), "AES");
-    this.nonceKey =
-        new SecretKeySpec(handleGenerator.keyFor("register cursor nonce"), "HmacSHA256");
+    this.nonceKey = handleGenerator.keyFor("register cursor nonce");
   }
 
   String encrypt(String text) {
     try {
       byte[] plain = text.getBytes(UTF_8);
-      Mac mac = Mac.getInstance(nonceKey.getAlgorithm());
-      mac.init(nonceKey);
-      byte[] nonce = Arrays.copyOf(mac.doFinal(plain), NONCE_BYTES);
+      byte[] nonce = Arrays.copyOf(Digests.hmac(nonceKey).doFinal(plain), NONCE_BYTES);
       byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(plain);
       byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + sealed.length);
       System.arraycopy(sealed, 0, all, NONCE_BYTES, sealed.length);
       return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK lacks AES-GCM or HMAC-SHA256", e);
+      throw new IllegalStateException("the JDK lacks AES-GCM", e);
     }
   }
 

@@ -6,12 +6,9 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Generates handles: an HMAC-SHA256 of the producer group, topic, unique key, incarnation and
@@ -20,8 +17,6 @@ import javax.crypto.spec.SecretKeySpec;
  * a unique key begin with the same {@link KeyPrefix}. Thread-safe.
  */
 final class HandleGenerator {
-
-  private static final String ALGORITHM = "HmacSHA256";
 
   /**
    * The first HMAC input for the handle of a multi-message transaction. A half message has its
@@ -37,12 +32,7 @@ final class HandleGenerator {
 
   HandleGenerator(byte[] secret, RandomBytesSource random) {
     this.random = random;
-    try {
-      keyed = Mac.getInstance(ALGORITHM);
-      keyed.init(new SecretKeySpec(secret, ALGORITHM));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);
-    }
+    this.keyed = Digests.hmac(secret);
   }
 
   /**
@@ -104,11 +94,7 @@ final class HandleGenerator {
 
   /** Returns the first 16 bytes of the SHA-256 digest. */
   static byte[] shortDigest(byte[] bytes) {
-    try {
-      return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(bytes), 2 * Long.BYTES);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK lacks SHA-256", e);
-    }
+    return Arrays.copyOf(Digests.sha256().digest(bytes), 2 * Long.BYTES);
   }
 
   /** Returns a MAC that has already been updated with the given strings. */
@@ -130,7 +116,7 @@ final class HandleGenerator {
       mac.update(bytes.array());
       return mac;
     } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the JDK's " + ALGORITHM + " cannot be cloned", e);
+      throw new IllegalStateException("the JDK's HMAC-SHA256 cannot be cloned", e);
     }
   }
 

@@ -7,10 +7,7 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The key from which handles are derived. It is generated once per store and kept in the store, so
@@ -21,7 +18,6 @@ public final class ServerSecret {
   public static final String TABLE = "tx-secret";
   private static final Bytes KEY = Bytes.utf8("handle-key-1");
   private static final int SIZE_BYTES = 32;
-  private static final String DERIVATION = "HmacSHA256";
 
   private ServerSecret() {}
 
@@ -31,17 +27,10 @@ public final class ServerSecret {
    * @return empty if the store never had a coordinator
    */
   public static Optional<byte[]> derived(Tables tables, String purpose) {
-    return tables.get(TABLE, KEY).map(row -> mac(row.value().toArray(), purpose));
-  }
-
-  private static byte[] mac(byte[] secret, String purpose) {
-    try {
-      Mac mac = Mac.getInstance(DERIVATION);
-      mac.init(new SecretKeySpec(secret, DERIVATION));
-      return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the Java runtime lacks " + DERIVATION, e);
-    }
+    return tables
+        .get(TABLE, KEY)
+        .map(row ->
+            Digests.hmac(row.value().toArray()).doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Reads the secret, creating it if this is the first start on the store. Blocks. */

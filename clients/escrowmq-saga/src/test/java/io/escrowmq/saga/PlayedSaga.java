@@ -8,7 +8,10 @@ import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.saga.coordinator.SagaMessages;
 import io.escrowmq.saga.coordinator.SagaRowCodec;
+import io.escrowmq.saga.coordinator.SagaStarter;
 import io.escrowmq.saga.coordinator.SagaStateMachine;
+import io.escrowmq.saga.coordinator.SagaTime;
+import io.escrowmq.saga.coordinator.StartProperties;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import java.nio.ByteBuffer;
@@ -35,8 +38,9 @@ final class PlayedSaga {
 
   List<String> start(String body) {
     return write(
-        SagaStateMachine.start(
-            (SagaInputMessage.Start) read(body), "0".repeat(32), "secret", nowMs));
+        new SagaStarter(
+                (SagaInputMessage.Start) read(body), new StartProperties("", false), "secret")
+            .start("0".repeat(32), SagaTime.at(nowMs)));
   }
 
   List<String> answer(String body) {
@@ -95,7 +99,8 @@ final class PlayedSaga {
   }
 
   private SagaStateMachine turn() {
-    return new SagaStateMachine(saga(), key -> Optional.ofNullable(payloads.get(key)), nowMs);
+    return new SagaStateMachine(
+        saga(), key -> Optional.ofNullable(payloads.get(key)), SagaTime.at(nowMs));
   }
 
   private List<String> write(SagaStateMachine.Effects effects) {

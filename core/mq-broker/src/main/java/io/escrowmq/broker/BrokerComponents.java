@@ -30,7 +30,6 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.CounterRates;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
-import io.escrowmq.broker.sagas.BrokerSagaAdmin;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
@@ -108,52 +107,29 @@ final class BrokerComponents {
         new AtomicReference<>(
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
-    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
-    MessageAdmission admission = admission(encoder, core.idGenerator());
-    AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
-    MessageWriter messageWriter =
-        new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
-    DelayedMessageWriter delayed =
-        new DelayedMessageWriter(
-            messageWriter, core.idGenerator(), core.delivery(), core.brokerCounters());
-    SendBackDeduplicator sendBackDeduplicator = new SendBackDeduplicator(time);
-    RedeliveryService redeliveryService =
-        new RedeliveryService(
-            core.storage(),
-            core.brokerRuntime(),
-            new RedeliveryService.Dependencies(
-                core.topicManager(),
-                messageWriter,
-                encoder,
-                delayed,
-                sendBackDeduplicator,
-                core.brokerCounters()),
-            DeliveryTimes.by(settings),
-            core.registry().table());
-    SendService.Dependencies sendDependencies =
-        sendDependencies(admission, encoder, messageWriter, delayed, redeliveryService);
-    sendService = new SendService(sendDependencies, settings, core.coordinator().multiMessage());
+    SendService.Dependencies sending = sendDependencies();
+    ReadContext readContext = createReadContext(sending.redelivery());
+    sendService = new SendService(sending, settings, core.coordinator().multiMessage());
     deviceSupport =
         new DeviceSupport(
-            sendDependencies,
+            sending,
             settings,
-            core.brokerRuntime(),
+            readContext,
             core.authority(),
-            core.offsets(),
-            new DeviceSupport.RetentionDependencies(core.sessions(), core.retentionClock()));
-    ReadContext readContext = createReadContext(redeliveryService);
+            core.deviceAdmin(),
+            core.retentionClock());
     pullService = createPullService(readContext);
     membershipService = createMembershipService(readContext);
     brokerOffsetService = createOffsetService(readContext);
     rates = new CounterRates(core.brokerCounters(), time);
-    LinkEngine links = links(readContext, sendDependencies);
+    LinkEngine links = links(readContext, sending);
     engines =
         new Engines(
-            new SagaEngine(sagaDependencies()),
-            streams(readContext, messageWriter, encoder, admission),
+            sagas(sending.admission()),
+            streams(readContext, sending),
             core.newTopicCleaner(links.guarding(core.unread())),
             links);
-    operations = operations(readContext, messageWriter, encoder, sendBackDeduplicator);
+    operations = operations(readContext, sending);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
   }
 
@@ -174,13 +150,25 @@ final class BrokerComponents {
         core.rewinds().guard());
   }
 
-  private SendService.Dependencies sendDependencies(
-      MessageAdmission admission,
-      SendRequestEncoder encoder,
-      MessageWriter messageWriter,
-      DelayedMessageWriter delayed,
-      RedeliveryService redeliveryService) {
+  private SendService.Dependencies sendDependencies() {
+    MessageAdmission admission = admission(core.idGenerator());
     AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
+    MessageWriter messageWriter =
+        new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
+    DelayedMessageWriter delayed =
+        new DelayedMessageWriter(
+            messageWriter, core.idGenerator(), core.delivery(), core.brokerCounters());
+    RedeliveryService redeliveryService =
+        new RedeliveryService(
+            core.brokerRuntime(),
+            core.topicManager(),
+            core.registry().table(),
+            messageWriter,
+            encoder(),
+            delayed,
+            new SendBackDeduplicator(core.brokerRuntime().time()),
+            DeliveryTimes.by(core.settings()),
+            core.brokerCounters());
     return new SendService.Dependencies(
         core.brokerAdmissionControl(),
         core.topicManager(),
@@ -198,18 +186,22 @@ final class BrokerComponents {
             core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
         redeliveryService,
         new ReplyForwarder(
-            core.registry().clients(), encoder, core.brokerRuntime().time(), core.authority()),
+            core.registry().clients(), encoder(), core.brokerRuntime().time(), core.authority()),
         core.audit(),
         core.brokerCounters());
   }
 
-  private MessageAdmission admission(SendRequestEncoder encoder, IdGenerator idGenerator) {
+  private SendRequestEncoder encoder() {
+    return new SendRequestEncoder(identity::get);
+  }
+
+  private MessageAdmission admission(IdGenerator idGenerator) {
     return new MessageAdmission(
         core.settings(),
         core.brokerAdmissionControl(),
         core.topicManager(),
         idGenerator,
-        encoder,
+        encoder(),
         core.brokerRuntime().time());
   }
 
@@ -230,18 +222,14 @@ final class BrokerComponents {
         core.brokerCounters());
   }
 
-  private StreamEngine streams(
-      ReadContext readContext,
-      MessageWriter messageWriter,
-      SendRequestEncoder encoder,
-      MessageAdmission admission) {
+  private StreamEngine streams(ReadContext readContext, SendService.Dependencies sending) {
     return new StreamEngine(
         new StreamEngine.Dependencies(
             readContext,
-            messageWriter,
-            admission,
+            sending.messageWriter(),
+            sending.admission(),
             membershipService,
-            encoder,
+            encoder(),
             core.idGenerator(),
             core.audit(),
             core.settings(),
@@ -261,21 +249,18 @@ final class BrokerComponents {
         RandomBytesSource.system());
   }
 
-  private SagaEngine.Dependencies sagaDependencies() {
-    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
+  private SagaEngine sagas(MessageAdmission admission) {
     SagaMessageEncoder sagaEncoder =
         new SagaMessageEncoder(
-            core.topicManager(),
-            encoder,
-            admission(encoder, core.idGenerator()),
-            core.brokerRuntime().time());
-    return new SagaEngine.Dependencies(
-        core.storage(),
-        core.brokerRuntime(),
-        core.brokerAdmissionControl(),
-        sagaEncoder,
-        core.audit(),
-        core.brokerCounters());
+            core.topicManager(), encoder(), admission, core.brokerRuntime().time());
+    return new SagaEngine(
+        new SagaEngine.Dependencies(
+            core.storage(),
+            core.brokerRuntime(),
+            core.brokerAdmissionControl(),
+            sagaEncoder,
+            core.audit(),
+            core.brokerCounters()));
   }
 
   private PullService createPullService(ReadContext readContext) {
@@ -294,11 +279,7 @@ final class BrokerComponents {
         readContext, core.registry(), popService, core.settings(), core.rewinds().guard());
   }
 
-  private Operations operations(
-      ReadContext readContext,
-      MessageWriter messageWriter,
-      SendRequestEncoder encoder,
-      SendBackDeduplicator sendBackDeduplicator) {
+  private Operations operations(ReadContext readContext, SendService.Dependencies sending) {
     BrokerGroupDirectory directory =
         new BrokerGroupDirectory(
             core.registry(),
@@ -307,7 +288,7 @@ final class BrokerComponents {
             brokerOffsetService,
             core.storage().escrow(),
             (group, moved) -> {
-              sendBackDeduplicator.forget(group);
+              sending.redelivery().sendBacks().forget(group);
               pullService.onOffsetsReset(group, moved);
             },
             engines.streams()::requireOrdinaryGroup);
@@ -318,12 +299,16 @@ final class BrokerComponents {
         rates::all,
         transactionAdmin(),
         new BrokerMessageAdmin(
-            readContext, core.registry(), messageWriter, core.audit(), encoder, directory),
-        new BrokerSagaAdmin(
-            engines.sagas(), sagaDependencies(), core.settings().transactions().fourEyes()),
+            readContext,
+            core.registry(),
+            sending.messageWriter(),
+            core.audit(),
+            encoder(),
+            directory),
+        engines.sagas().admin(core.settings().transactions().fourEyes()),
         engines.streams().admin(),
         core.authority().jobTable(),
-        deviceSupport.admin(),
+        core.deviceAdmin(),
         core.quotas(),
         core.audit(),
         core.brokerCounters().flow,
@@ -414,10 +399,9 @@ final class BrokerComponents {
    */
   IntakeManager intakes(IdGenerator idGenerator) {
     TimeSource time = core.brokerRuntime().time();
-    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
     IntakeRowConverter messages =
         new IntakeRowConverter(
-            core.settings(), core.topicManager(), encoder, admission(encoder, idGenerator));
+            core.settings(), core.topicManager(), encoder(), admission(idGenerator));
     return new IntakeManager(
         new IntakeMover.Dependencies(
             core.brokerAdmissionControl(), messages, core.delivery(), core.brokerCounters(), time));

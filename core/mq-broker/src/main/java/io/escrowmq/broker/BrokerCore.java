@@ -2,7 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.devices.DeviceSessionAdmin;
+import io.escrowmq.broker.devices.DeviceAdmin;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.ClientRegistry;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -62,7 +62,7 @@ record BrokerCore(
     StoredAuthority authority,
     ClockMonitor clock,
     RetentionClock retentionClock,
-    DeviceSessionAdmin sessions,
+    DeviceAdmin deviceAdmin,
     UnreadMessageTracker unread,
     StoreRewinds rewinds,
     StoredQuotas quotas) {
@@ -99,7 +99,7 @@ record BrokerCore(
     long flushAfterMs = settings.timings().offsetFlush().toMillis();
     OffsetTable offsets = new OffsetTable(storage, runtime, counters, flushAfterMs, audit);
     RetentionClock retentionClock = retentionClockOf(storage, time);
-    DeviceSessionAdmin sessions = new DeviceSessionAdmin(audit);
+    DeviceAdmin deviceAdmin = new DeviceAdmin(storage, runtime, settings.retained(), audit);
     return new BrokerCore(
         settings,
         runtime,
@@ -117,14 +117,14 @@ record BrokerCore(
         authority,
         clock(runtime, coordinator, correction),
         retentionClock,
-        sessions,
+        deviceAdmin,
         new UnreadMessageTracker(
             storage,
             retentionClock,
             topicManager,
             registry,
             offsets,
-            sessions::readUntil,
+            deviceAdmin::readUntil,
             settings,
             counters,
             time,

@@ -1,33 +1,68 @@
 package io.escrowmq.broker.devices;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.settings.RetainedLimits;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.AuditLog.Query;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.devices.DeviceSession;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Serves operators' requests about device sessions and retained messages. Thread-safe. */
-final class DeviceAdmin implements DeviceDesk {
-  private final DeviceSessionAdmin sessions;
-  private final RetainedMessageAdmin retained;
+/**
+ * Serves operators' requests about device sessions and retained messages. Requests about sessions
+ * go to the protocol that has registered its sessions; without such a protocol there are none.
+ * Thread-safe; blocks.
+ */
+public final class DeviceAdmin implements DeviceDesk {
+
+  private static final int PAGE_SIZE = 400;
+
+  private final Storage storage;
+  private final RetainedMessageStore store;
+  private final StoredAuditLog audit;
   private final TimeSource time;
   private final List<Supplier<List<DeviceTrouble>>> reporters = new CopyOnWriteArrayList<>();
+  private volatile Optional<DeviceSessions> sessions = Optional.empty();
 
-  DeviceAdmin(DeviceSessionAdmin sessions, RetainedMessageAdmin retained, TimeSource time) {
-    this.sessions = sessions;
-    this.retained = retained;
-    this.time = time;
+  /** Creates the service without reading the store. */
+  public DeviceAdmin(
+      Storage storage, BrokerRuntime runtime, RetainedLimits limits, StoredAuditLog audit) {
+    this.storage = storage;
+    this.store = new RetainedMessageStore(storage, runtime.workers(), limits);
+    this.audit = audit;
+    this.time = runtime.time();
   }
 
-  Registration show(DeviceSessions shown) {
-    return sessions.register(shown);
+  RetainedMessageStore retainedStore() {
+    return store;
+  }
+
+  synchronized Registration register(DeviceSessions registered) {
+    sessions = Optional.of(registered);
+    return () -> unregister(registered);
+  }
+
+  private synchronized void unregister(DeviceSessions registered) {
+    sessions = sessions.filter(it -> !it.equals(registered));
   }
 
   Registration report(Supplier<List<DeviceTrouble>> reporter) {
@@ -35,36 +70,105 @@ final class DeviceAdmin implements DeviceDesk {
     return () -> reporters.remove(reporter);
   }
 
+  /** See {@link DeviceSessions#readUntil}. */
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    return sessions.map(it -> it.readUntil(queues)).orElse(Map.of());
+  }
+
   @Override
   public Page list(Query query) {
-    return sessions.list(query);
+    checkLimit(query.limit(), "sessions");
+    return sessions.map(it -> it.list(query)).orElse(new Page(List.of(), Optional.empty()));
+  }
+
+  private static void checkLimit(int limit, String items) {
+    if (limit < 1 || limit > MAX_LIMIT) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "a page cannot have " + limit + " " + items,
+          "Use a limit from 1 to " + MAX_LIMIT + ".");
+    }
   }
 
   @Override
   public Optional<DeviceSession> find(String user, String clientId) {
-    return sessions.find(user, clientId);
+    return sessions.flatMap(it -> it.find(user, clientId));
   }
 
   @Override
   public boolean end(String user, String clientId) {
-    return sessions.end(user, clientId);
+    Optional<DeviceSession> found = find(user, clientId);
+    if (found.isEmpty()) {
+      return false;
+    }
+    DeviceSession session = found.get();
+    Map<String, ?> before =
+        Map.of(
+            "user", user,
+            "filters", session.filters().size(),
+            "unacknowledged", session.unacknowledged(),
+            "behind", session.behind());
+    Mutation.Put record = (Mutation.Put) audit.record("device.end", clientId, before, Map.of());
+    return sessions.map(it -> it.end(user, clientId, record)).orElse(false);
   }
 
   @Override
   public List<DeviceTrouble> troubles() {
-    List<DeviceTrouble> all = new ArrayList<>(sessions.troubles());
-    all.addAll(retained.store().troubles(time.nowMs()));
+    List<DeviceTrouble> all =
+        new ArrayList<>(sessions.map(DeviceSessions::troubles).orElse(List.of()));
+    all.addAll(store.troubles(time.nowMs()));
     reporters.forEach(reporter -> all.addAll(reporter.get()));
     return all;
   }
 
   @Override
   public RetainedPage listRetained(String filter, String after, int limit) {
-    return retained.list(filter, after, limit);
+    DevicePaths.checkFilter(filter);
+    checkLimit(limit, "retained messages");
+    List<RetainedPathIndex.PathEntry> entries = store.entries(filter, after, limit + 1);
+    return new RetainedPage(
+        entries.stream().limit(limit).flatMap(it -> describe(it).stream()).toList(),
+        forEachPage(filter, _ -> {}),
+        entries.size() > limit ? Optional.of(entries.get(limit - 1).path) : Optional.empty());
   }
 
+  private Optional<Retained> describe(RetainedPathIndex.PathEntry entry) {
+    return store
+        .find(entry.path)
+        .map(it -> new Retained(entry.path, entry.owner, it.bodyLength(), it.bornTimeMs()));
+  }
+
+  /** Each batch of deletions has its own audit record. */
   @Override
   public long deleteRetained(String filter) {
-    return retained.delete(filter);
+    DevicePaths.checkFilter(filter);
+    return forEachPage(filter, paths -> delete(filter, paths));
+  }
+
+  /** Passes the paths that match the filter to the action, and returns their number. */
+  private long forEachPage(String filter, Consumer<List<String>> action) {
+    long count = 0;
+    List<String> page = store.matching(filter, "", PAGE_SIZE);
+    while (!page.isEmpty()) {
+      action.accept(page);
+      count += page.size();
+      page = store.matching(filter, page.getLast(), PAGE_SIZE);
+    }
+    return count;
+  }
+
+  private void delete(String filter, List<String> paths) {
+    Map<String, ?> before =
+        Map.of("messages", paths.size(), "first", paths.getFirst(), "last", paths.getLast());
+    WriteBatch.Builder batch =
+        WriteBatch.builder().add(audit.record("retained.delete", filter, before, Map.of()));
+    List<RetainedMessageStore.PathChange> changes = paths.stream().map(store::delete).toList();
+    changes.forEach(change -> batch.addAll(change.mutations()));
+    var _ =
+        BrokerExceptions.await(
+            storage
+                .write(batch.build())
+                .whenComplete((_, failure) ->
+                    changes.forEach(change -> change.completed().accept(failure == null))));
   }
 }

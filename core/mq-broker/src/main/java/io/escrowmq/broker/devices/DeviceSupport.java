@@ -1,8 +1,7 @@
 package io.escrowmq.broker.devices;
 
-import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -13,7 +12,6 @@ import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
-import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.devices.DeviceGroups;
 import io.escrowmq.spi.protocol.devices.DeviceProblems;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
@@ -57,29 +55,20 @@ public final class DeviceSupport {
   public DeviceSupport(
       SendService.Dependencies dependencies,
       BrokerSettings settings,
-      BrokerRuntime brokerRuntime,
+      ReadContext readContext,
       Authority authority,
-      OffsetTable offsets,
-      RetentionDependencies retentionDependencies) {
-    Storage storage = dependencies.messageWriter().storage();
-    DeviceSessionAdmin sessions = retentionDependencies.sessions();
-    this.retained = new RetainedMessageStore(storage, brokerRuntime.workers(), settings.retained());
+      DeviceAdmin admin,
+      RetentionClock retentionClock) {
+    Storage storage = readContext.storage();
+    this.admin = admin;
+    this.retained = admin.retainedStore();
     this.queues = new DeviceQueues(storage, dependencies.topics(), settings);
-    this.tables =
-        new DeviceTables(storage, retentionDependencies.retentionClock(), brokerRuntime.time());
-    this.admin =
-        new DeviceAdmin(
-            sessions,
-            new RetainedMessageAdmin(retained, storage, sessions.audit()),
-            brokerRuntime.time());
-    this.spans = brokerRuntime.spans();
-    this.groups = new DeviceGroupOffsets(queues, offsets, dependencies.groups());
+    this.tables = new DeviceTables(storage, retentionClock, readContext.time());
+    this.spans = readContext.runtime().spans();
+    this.groups = new DeviceGroupOffsets(queues, readContext.offsets(), dependencies.groups());
     PathRights permissions = new PathRights(authority, settings.cluster());
     this.sending = new DevicePublisher(dependencies, permissions, retained);
   }
-
-  /** The components that device support shares with retention. */
-  public record RetentionDependencies(DeviceSessionAdmin sessions, RetentionClock retentionClock) {}
 
   /**
    * Returns the services for a device protocol, given a broker that performs no permission checks.
@@ -109,11 +98,6 @@ public final class DeviceSupport {
             .orElse(RetainedMessageStore.PathChange.NONE);
     rows.addAll(change.mutations());
     return change.completed();
-  }
-
-  /** Returns the admin service for device sessions. */
-  public DeviceDesk admin() {
-    return admin;
   }
 
   /** Adds the gauges for metrics. Served from memory. */
@@ -180,7 +164,7 @@ public final class DeviceSupport {
 
     @Override
     public Registration show(DeviceSessions sessions) {
-      return admin.show(sessions);
+      return admin.register(sessions);
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.escrowmq.broker.encryption;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.escrowmq.tx.Digests;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -19,7 +19,6 @@ public final class EncryptionKey {
   public static final int NONCE_BYTES = 12;
 
   private static final int TAG_BYTES = 16;
-  private static final String DERIVATION = "HmacSHA256";
 
   private final String id;
   private final SecretKeySpec key;
@@ -31,13 +30,7 @@ public final class EncryptionKey {
   }
 
   private static byte[] derive(byte[] material, String purpose) {
-    try {
-      Mac mac = Mac.getInstance(DERIVATION);
-      mac.init(new SecretKeySpec(material, DERIVATION));
-      return mac.doFinal(purpose.getBytes(US_ASCII));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the Java runtime lacks " + DERIVATION, e);
-    }
+    return Digests.hmac(material).doFinal(purpose.getBytes(US_ASCII));
   }
 
   /** Returns the id, in 16 lower-case hexadecimal digits. */

@@ -28,7 +28,11 @@ import java.util.Map;
  * Converts rows of an intake table into messages, with the same validation and encoding as for
  * messages that clients send.
  */
-public final class IntakeRowConverter {
+public record IntakeRowConverter(
+    BrokerSettings settings,
+    TopicManager topicManager,
+    SendRequestEncoder encoder,
+    MessageAdmission admission) {
 
   private static final String PRODUCER_GROUP = "escrowmq-intake";
 
@@ -37,22 +41,6 @@ public final class IntakeRowConverter {
    * bits above them.
    */
   private static final int ID_BITS = 20;
-
-  private final TopicManager topicManager;
-  private final SendRequestEncoder encoder;
-  private final MessageAdmission admission;
-  private final int queuesOfNewTopics;
-
-  public IntakeRowConverter(
-      BrokerSettings settings,
-      TopicManager topicManager,
-      SendRequestEncoder encoder,
-      MessageAdmission admission) {
-    this.topicManager = topicManager;
-    this.encoder = encoder;
-    this.admission = admission;
-    this.queuesOfNewTopics = settings.topics().queues();
-  }
 
   /** An admitted row and the write that stores its message. */
   public record PlannedRow(IntakeRow row, AdmittedMessage.MessageWrite write) {}
@@ -134,7 +122,7 @@ public final class IntakeRowConverter {
   private SendRequest request(IntakeRow row, String text) {
     return new SendRequestBuilder(row.topic())
         .sender(PRODUCER_GROUP, "", encoder.storeHost(), row.enqueuedAtMs())
-        .newTopic("", queuesOfNewTopics)
+        .newTopic("", settings.topics().queues())
         .contents(text, row.body())
         .build();
   }

@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,13 +66,8 @@ public final class ClientRegistry {
     Map<ClientConnection, Boolean> alive = new HashMap<>();
     lastSeenNanos.forEach((client, seen) ->
         alive.merge(client.connection(), now - seen < timeoutNanos, Boolean::logicalOr));
-    List<ClientConnection> silent = new ArrayList<>();
-    alive.forEach((connection, isAlive) -> {
-      if (!isAlive) {
-        silent.add(connection);
-      }
-    });
-    return silent;
+    alive.values().removeIf(isAlive -> isAlive);
+    return List.copyOf(alive.keySet());
   }
 
   public synchronized long count() {

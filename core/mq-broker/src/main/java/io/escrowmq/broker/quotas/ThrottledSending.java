@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Applies quotas to new messages. Decisions, send-backs and recalls pass unchanged. */
@@ -23,13 +24,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
-    RateQuota quota = scope.ofSend(request.topic());
-    if (quota == null) {
-      return sending.send(request);
-    }
-    return isHalf(request)
-        ? throttler.sendAfterDelay(quota, bytesOf(request), request, sending::send)
-        : throttler.send(quota, 1, bytesOf(request), () -> sending.send(request));
+    return plainOrHalf(request, sending::send);
   }
 
   @Override
@@ -107,14 +102,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
     return new RepeatableSends() {
       @Override
       public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
-        RateQuota quota = scope.ofSend(request.topic());
-        if (quota == null) {
-          return repeatable.send(request, repeated);
-        }
-        return isHalf(request)
-            ? throttler.sendAfterDelay(
-                quota, bytesOf(request), request, owned -> repeatable.send(owned, repeated))
-            : throttler.send(quota, 1, bytesOf(request), () -> repeatable.send(request, repeated));
+        return plainOrHalf(request, it -> repeatable.send(it, repeated));
       }
 
       @Override
@@ -189,6 +177,17 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
         return joint.view(transactionId, producerGroup);
       }
     };
+  }
+
+  private CompletionStage<SendReceipt> plainOrHalf(
+      SendRequest request, Function<SendRequest, CompletionStage<SendReceipt>> send) {
+    RateQuota quota = scope.ofSend(request.topic());
+    if (quota == null) {
+      return send.apply(request);
+    }
+    return isHalf(request)
+        ? throttler.sendAfterDelay(quota, bytesOf(request), request, send)
+        : throttler.send(quota, 1, bytesOf(request), () -> send.apply(request));
   }
 
   private <T> CompletionStage<T> single(SendRequest request, Supplier<CompletionStage<T>> send) {

@@ -2,11 +2,11 @@ package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.tx.Digests;
 import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
@@ -103,7 +103,7 @@ public final class IdGenerator {
   }
 
   private static HoldId hashed(String first, String second, long number, int copy) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Digests.sha256();
     digest.update(first.getBytes(StandardCharsets.UTF_8));
     digest.update((byte) 0);
     digest.update(second.getBytes(StandardCharsets.UTF_8));
@@ -132,13 +132,5 @@ public final class IdGenerator {
     long mixed = value * GOLDEN_GAMMA;
     // The sign bit prevents a collision with a transaction id, in which it is never set.
     return (mixed ^ (mixed >>> 32)) | Long.MIN_VALUE;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime lacks SHA-256", e);
-    }
   }
 }

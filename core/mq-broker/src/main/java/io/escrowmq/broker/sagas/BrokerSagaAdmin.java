@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *
  * @param fourEyes the same approval rule as for transactions
  */
-public record BrokerSagaAdmin(
+record BrokerSagaAdmin(
     SagaEngine engine, SagaEngine.Dependencies dependencies, OperatorDecisions.FourEyes fourEyes)
     implements SagaDesk {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");

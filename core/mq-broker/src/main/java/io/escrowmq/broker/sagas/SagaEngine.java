@@ -21,6 +21,7 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.tx.OperatorDecisions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,15 @@ public final class SagaEngine implements AutoCloseable {
               + " to another topic, and delete it",
           SagaDesk.TOPIC);
     }
+  }
+
+  /**
+   * Returns the admin service for sagas.
+   *
+   * @param fourEyes the rule for approval by two operators, which is the same as for transactions
+   */
+  public SagaDesk admin(OperatorDecisions.FourEyes fourEyes) {
+    return new BrokerSagaAdmin(this, dependencies, fourEyes);
   }
 
   boolean isUsed() {

@@ -7,7 +7,6 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -17,7 +16,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -41,8 +39,6 @@ public final class DelayRescheduler {
   private static final Logger LOG = LoggerFactory.getLogger(DelayRescheduler.class);
   private static final int PAGE_SIZE = 1_000;
   private static final long RETRY_MS = 5_000;
-  private static final HoldId GREATEST_ID = new HoldId(-1, -1);
-  private static final QueueId ANY_QUEUE = new QueueId("any", 0);
 
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
@@ -67,9 +63,7 @@ public final class DelayRescheduler {
   /** Corrects all pending delayed messages, in order of delivery time. */
   public void correct(ClockStep step) {
     last = step;
-    long nowMs = brokerRuntime.time().nowMs();
-    HoldEntry from = new HoldEntry(GREATEST_ID, ANY_QUEUE, HoldKind.DELAY, 0, nowMs, Bytes.EMPTY);
-    correctFrom(step, from, false);
+    correctFrom(step, DelayedDelivery.cursorAfter(brokerRuntime.time().nowMs()), false);
   }
 
   private void correctFrom(ClockStep step, HoldEntry from, boolean logged) {

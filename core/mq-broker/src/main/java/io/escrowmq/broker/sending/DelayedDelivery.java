@@ -223,10 +223,7 @@ public final class DelayedDelivery implements AutoCloseable {
 
   private void readPages(long fromMs, long toMs) {
     Optional<HoldEntry> after =
-        fromMs == Long.MIN_VALUE
-            ? Optional.empty()
-            : Optional.of(
-                new HoldEntry(GREATEST_ID, ANY_QUEUE, HoldKind.DELAY, 0, fromMs - 1, Bytes.EMPTY));
+        fromMs == Long.MIN_VALUE ? Optional.empty() : Optional.of(cursorAfter(fromMs - 1));
     while (true) {
       List<HoldEntry> page = storage.escrow().due(HoldKind.DELAY, after, toMs, PAGE_SIZE);
       synchronized (lock) {
@@ -243,6 +240,13 @@ public final class DelayedDelivery implements AutoCloseable {
       }
       after = Optional.of(page.getLast());
     }
+  }
+
+  /**
+   * Returns a cursor for {@code Escrow.due} that skips all holds that are due by the given time.
+   */
+  static HoldEntry cursorAfter(long timeMs) {
+    return new HoldEntry(GREATEST_ID, ANY_QUEUE, HoldKind.DELAY, 0, timeMs, Bytes.EMPTY);
   }
 
   private List<Due> take(long nowMs) {

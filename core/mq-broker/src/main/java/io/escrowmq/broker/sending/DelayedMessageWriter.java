@@ -12,7 +12,6 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.List;
@@ -29,7 +28,11 @@ import java.util.stream.IntStream;
  * can find the hold. An application may send the same message object twice; the second copy then
  * gets the next id, and a recall discards all of the first {@link #RECALLABLE_COPIES} copies.
  */
-public final class DelayedMessageWriter {
+public record DelayedMessageWriter(
+    MessageWriter messageWriter,
+    IdGenerator idGenerator,
+    DelayedDelivery delivery,
+    BrokerCounters counters) {
 
   /**
    * The number of copies of one message with the same delivery time, or of retries of one message,
@@ -37,35 +40,18 @@ public final class DelayedMessageWriter {
    */
   public static final int RECALLABLE_COPIES = 8;
 
-  private final MessageWriter messageWriter;
-  private final IdGenerator idGenerator;
-  private final DelayedDelivery delivery;
-  private final BrokerCounters counters;
-
-  public DelayedMessageWriter(
-      MessageWriter messageWriter,
-      IdGenerator idGenerator,
-      DelayedDelivery delivery,
-      BrokerCounters counters) {
-    this.messageWriter = messageWriter;
-    this.idGenerator = idGenerator;
-    this.delivery = delivery;
-    this.counters = counters;
-  }
-
   /**
    * Holds the message under an id derived from its unique key, and writes the audit record if there
    * is one.
    */
   CompletionStage<HoldId> hold(
-      QueueId queue,
-      Message message,
-      String uniqueKey,
-      long deliverAtMs,
-      Optional<Mutation> record) {
+      Message message, String uniqueKey, long deliverAtMs, Optional<Mutation> record) {
+    String topic = message.topic();
     return holdCopy(
-        new HoldRequest(queue, message, deliverAtMs, record),
-        copy -> IdGenerator.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, copy),
+        message,
+        deliverAtMs,
+        record,
+        copy -> IdGenerator.ofDelayed(topic, uniqueKey, deliverAtMs, copy),
         0);
   }
 
@@ -75,12 +61,8 @@ public final class DelayedMessageWriter {
    * @return completes with the outcome of the hold, or with the existing state of that id
    */
   CompletionStage<Outcome> holdOnce(HoldId id, Message message, long deliverAtMs) {
-    return write(id, new HoldRequest(message.queueId(), message, deliverAtMs, Optional.empty()));
+    return write(id, message, deliverAtMs, Optional.empty());
   }
-
-  /** A message to hold, and the audit record to write with it. */
-  private record HoldRequest(
-      QueueId queue, Message message, long deliverAtMs, Optional<Mutation> record) {}
 
   /**
    * Holds the next retry of a message.
@@ -88,12 +70,9 @@ public final class DelayedMessageWriter {
    * @param position the position of the message that was sent back, from which a trace finds this
    *     retry
    */
-  public CompletionStage<HoldId> holdForRetry(
-      QueueId queue, Message message, long position, long deliverAtMs) {
-    return holdCopy(
-        new HoldRequest(queue, message, deliverAtMs, Optional.empty()),
-        copy -> IdGenerator.ofRetry(queue.topic(), position, copy),
-        0);
+  CompletionStage<HoldId> holdForRetry(Message message, long position, long deliverAtMs) {
+    IntFunction<HoldId> idOf = copy -> IdGenerator.ofRetry(message.topic(), position, copy);
+    return holdCopy(message, deliverAtMs, Optional.empty(), idOf, 0);
   }
 
   /** Recalls a delayed message. Idempotent. */
@@ -131,13 +110,17 @@ public final class DelayedMessageWriter {
   }
 
   private CompletionStage<HoldId> holdCopy(
-      HoldRequest holdRequest, IntFunction<HoldId> idOf, int copy) {
+      Message message,
+      long deliverAtMs,
+      Optional<Mutation> record,
+      IntFunction<HoldId> idOf,
+      int copy) {
     HoldId id = copy < RECALLABLE_COPIES ? idOf.apply(copy) : idGenerator.newHoldId();
-    return write(id, holdRequest)
+    return write(id, message, deliverAtMs, record)
         .thenCompose(held ->
             isFresh(held)
                 ? CompletableFuture.completedFuture(id)
-                : holdCopy(holdRequest, idOf, copy + 1));
+                : holdCopy(message, deliverAtMs, record, idOf, copy + 1));
   }
 
   /** Whether this write created the hold. Otherwise another message already had the id. */
@@ -145,23 +128,19 @@ public final class DelayedMessageWriter {
     return held.result() == Outcome.Result.APPLIED;
   }
 
-  private CompletionStage<Outcome> write(HoldId id, HoldRequest holdRequest) {
-    long deliverAtMs = holdRequest.deliverAtMs();
+  private CompletionStage<Outcome> write(
+      HoldId id, Message message, long deliverAtMs, Optional<Mutation> record) {
+
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.add(
         new Mutation.Hold(
-            id,
-            holdRequest.queue(),
-            holdRequest.message(),
-            HoldKind.DELAY,
-            deliverAtMs,
-            Bytes.EMPTY));
+            id, message.queueId(), message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
     // If the id is taken, the attempt with the next id writes the same audit row again, so no
     // duplicate record results.
-    holdRequest.record().ifPresent(batch::add);
+    record.ifPresent(batch::add);
     return messageWriter.write(
         batch.build(),
-        holdRequest.message().size(),
+        message.size(),
         receipt -> {
           Outcome held = receipt.outcome(0);
           if (isFresh(held)) {

@@ -38,35 +38,14 @@ import java.util.concurrent.CompletionStage;
  * delivery time is only held, under a different kind of id; otherwise an undelayed message with the
  * same key would release it early.
  */
-public final class IdempotentMessageWriter {
-
-  private final MessageAdmission admission;
-  private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
-  private final MessageWriter messageWriter;
-  private final DelayedMessageWriter delayed;
-  private final BrokerCounters counters;
-
-  public IdempotentMessageWriter(
-      MessageAdmission admission,
-      BrokerRuntime brokerRuntime,
-      MessageWriter messageWriter,
-      DelayedMessageWriter delayed,
-      BrokerCounters counters) {
-    this.admission = admission;
-    this.storage = messageWriter.storage();
-    this.brokerRuntime = brokerRuntime;
-    this.messageWriter = messageWriter;
-    this.delayed = delayed;
-    this.counters = counters;
-  }
+public record IdempotentMessageWriter(
+    MessageAdmission admission,
+    BrokerRuntime brokerRuntime,
+    MessageWriter messageWriter,
+    DelayedMessageWriter delayed,
+    BrokerCounters counters) {
 
   /** Admits a message and stores it, unless a message with the same key is already stored. */
-  CompletionStage<SentOnce> send(SendRequest request, SendKey key) {
-    return send(request, key, SendOrigin.KEYED);
-  }
-
-  /** Like {@link #send(SendRequest, SendKey)}, for a message of the given origin. */
   public CompletionStage<SentOnce> send(SendRequest request, SendKey key, SendOrigin origin) {
     return admission.withTopic(request, origin, (valid, topic) -> store(valid, topic, key, origin));
   }
@@ -132,7 +111,8 @@ public final class IdempotentMessageWriter {
   private CompletionStage<SentOnce> compare(HoldId id, Message resent) {
     return CompletableFuture.supplyAsync(
         () -> {
-          Optional<Message> held = storage.escrow().get(id).map(HeldMessage::message);
+          Optional<Message> held =
+              messageWriter.storage().escrow().get(id).map(HeldMessage::message);
           return held.isPresent()
               ? compareContents(held.get(), resent, heldReceipt(held.get(), id))
               : visible(id, resent)
@@ -167,6 +147,7 @@ public final class IdempotentMessageWriter {
   }
 
   private Optional<Message> visible(HoldId id, Message resent) {
+    Storage storage = messageWriter.storage();
     HoldStatus status = storage.escrow().status(id);
     Optional<Message> atPosition =
         status.position() >= 0 ? storage.log().at(status.position()) : Optional.empty();

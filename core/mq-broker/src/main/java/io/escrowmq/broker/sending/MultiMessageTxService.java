@@ -18,23 +18,12 @@ import java.util.concurrent.CompletionStage;
  * The entry point of multi-message transactions. Validates and encodes the messages that are added,
  * and forwards all requests to the coordinator. Non-blocking.
  */
-final class MultiMessageTxService implements JointServices {
-
-  private final MultiMessageCoordinator transactions;
-  private final MessageAdmission admission;
-  private final BrokerAdmissionControl brokerAdmissionControl;
-  private final BrokerCounters counters;
-
-  MultiMessageTxService(
-      MultiMessageCoordinator transactions,
-      MessageAdmission admission,
-      BrokerAdmissionControl brokerAdmissionControl,
-      BrokerCounters counters) {
-    this.transactions = transactions;
-    this.admission = admission;
-    this.brokerAdmissionControl = brokerAdmissionControl;
-    this.counters = counters;
-  }
+record MultiMessageTxService(
+    MultiMessageCoordinator transactions,
+    MessageAdmission admission,
+    BrokerAdmissionControl brokerAdmissionControl,
+    BrokerCounters counters)
+    implements JointServices {
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {

@@ -26,7 +26,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,51 +37,25 @@ import java.util.concurrent.CompletionStage;
  * group's retry topic, or moves the message to the group's dead-letter topic (source of names and
  * rules: Apache RocketMQ 4.x/5.x, CONSUMER_SEND_MSG_BACK). Non-blocking.
  */
-public final class RedeliveryService {
+public record RedeliveryService(
+    BrokerRuntime runtime,
+    TopicManager topics,
+    GroupTable groups,
+    MessageWriter messageWriter,
+    SendRequestEncoder encoder,
+    DelayedMessageWriter delayed,
+    SendBackDeduplicator sendBacks,
+    DeliveryTimes deliveryTimes,
+    BrokerCounters counters) {
 
   private static final int ONLY_QUEUE = 0;
-
-  private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
-  private final Dependencies dependencies;
-  private final DeliveryTimes deliveryTimes;
-  private final GroupTable groups;
-
-  public RedeliveryService(
-      Storage storage,
-      BrokerRuntime brokerRuntime,
-      Dependencies dependencies,
-      DeliveryTimes deliveryTimes,
-      GroupTable groups) {
-    this.storage = storage;
-    this.brokerRuntime = brokerRuntime;
-    this.dependencies = dependencies;
-    this.deliveryTimes = deliveryTimes;
-    this.groups = groups;
-  }
-
-  /** The components that redelivery uses. */
-  public record Dependencies(
-      TopicManager topics,
-      MessageWriter messageWriter,
-      SendRequestEncoder encoder,
-      DelayedMessageWriter delayed,
-      SendBackDeduplicator sendBacks,
-      BrokerCounters counters) {}
 
   /** Schedules a retry of a stored message, or appends a copy to the dead-letter topic. */
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     TopicNames.checkGroup(request.consumerGroup());
-    CompletableFuture<Optional<Message>> original = new CompletableFuture<>();
-    brokerRuntime
-        .workers()
-        .execute(() -> {
-          try {
-            original.complete(storage.log().at(request.position()));
-          } catch (RuntimeException e) {
-            original.completeExceptionally(e);
-          }
-        });
+    CompletableFuture<Optional<Message>> original =
+        CompletableFuture.supplyAsync(
+            () -> messageWriter.storage().log().at(request.position()), runtime.workers());
     return BrokerExceptions.unwrapped(
         original.thenCompose(found -> {
           Message requested =
@@ -90,10 +63,8 @@ public final class RedeliveryService {
                   .filter(message -> !TopicNames.isRepartitionTopic(message.topic()))
                   .filter(message -> isRequestedMessage(request, message))
                   .orElseThrow(() -> notFound(request));
-          return dependencies
-              .sendBacks()
-              .once(
-                  request.consumerGroup(), request.position(), () -> sendBack(request, requested));
+          return sendBacks.once(
+              request.consumerGroup(), request.position(), () -> sendBack(request, requested));
         }));
   }
 
@@ -116,8 +87,7 @@ public final class RedeliveryService {
     SendRequest owned = SendRequestEncoder.withCopiedBody(request);
     String topic = TopicNames.deadLetterOf(TopicNames.groupOf(request.topic()));
     return BrokerExceptions.unwrapped(
-        dependencies
-            .topics()
+        topics
             .ensureGroupTopic(topic)
             .thenCompose(_ -> {
               QueueId queue = new QueueId(topic, ONLY_QUEUE);
@@ -125,7 +95,7 @@ public final class RedeliveryService {
                   asDeadLetter(
                       PropertyNames.withoutSender(owned.propertiesText()),
                       DeathReason.ATTEMPTS_USED_UP);
-              return appendDeadLetter(dependencies.encoder().encodePlain(owned, queue, text));
+              return appendDeadLetter(encoder.encodePlain(owned, queue, text));
             }));
   }
 
@@ -138,7 +108,7 @@ public final class RedeliveryService {
    */
   public Mutation.Append deadLetterOf(String group, Message last) {
     String topic = TopicNames.deadLetterOf(group);
-    TopicConfig _ = BrokerExceptions.await(dependencies.topics().ensureGroupTopic(topic));
+    TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(topic));
     DeathReason reason = reason(last, groups.maxRetries(group));
     Message deadLetter = copyTo(last, topic, asDeadLetter(withOrigin(last), reason));
     return new Mutation.Append(deadLetter.queueId(), deadLetter);
@@ -150,18 +120,14 @@ public final class RedeliveryService {
     String text = withOrigin(original);
     if (original.reconsumeTimes() >= max || request.delayLevel() < 0) {
       String topic = TopicNames.deadLetterOf(request.consumerGroup());
-      return dependencies
-          .topics()
+      return topics
           .ensureGroupTopic(topic)
           .thenCompose(_ ->
               appendDeadLetter(copyTo(original, topic, asDeadLetter(text, reason(original, max)))))
           .thenApply(_ -> null);
     }
     String topic = TopicNames.retryOf(request.consumerGroup());
-    return dependencies
-        .topics()
-        .ensureGroupTopic(topic)
-        .thenCompose(_ -> retry(request, original, topic, text));
+    return topics.ensureGroupTopic(topic).thenCompose(_ -> retry(request, original, topic, text));
   }
 
   private static DeathReason reason(Message last, int maxRetries) {
@@ -173,7 +139,7 @@ public final class RedeliveryService {
   private CompletionStage<Void> retry(
       SendBackRequest request, Message original, String topic, String text) {
     OptionalLong exactMs = exactDelayMs(request, original);
-    long nowMs = brokerRuntime.time().nowMs();
+    long nowMs = runtime.time().nowMs();
     int level =
         request.delayLevel() > 0
             ? request.delayLevel()
@@ -191,12 +157,11 @@ public final class RedeliveryService {
         exactMs.isPresent()
             ? nowMs + Math.max(1, exactMs.getAsLong())
             : Math.max(1, deliveryTimes.ofLevel(level, nowMs));
-    return dependencies
-        .delayed()
-        .holdForRetry(message.queueId(), message, original.position(), atMs)
+    return delayed
+        .holdForRetry(message, original.position(), atMs)
         .thenApply(_ -> {
-          dependencies.counters().retried.increment();
-          dependencies.counters().flow.givenBack(original.topic(), request.consumerGroup(), size);
+          counters.retried.increment();
+          counters.flow.givenBack(original.topic(), request.consumerGroup(), size);
           return null;
         });
   }
@@ -215,11 +180,11 @@ public final class RedeliveryService {
   }
 
   private Message copyTo(Message original, String topic, String text) {
-    TopicConfig target = dependencies.topics().find(topic);
+    TopicConfig target = topics.find(topic);
     int queues = target == null ? 1 : target.writeQueues();
     return original.toBuilder()
         .queue(new QueueId(topic, (int) Math.floorMod(original.queueOffset(), (long) queues)))
-        .storeHost(dependencies.encoder().storeHost())
+        .storeHost(encoder.storeHost())
         .reconsumeTimes(original.reconsumeTimes() + 1)
         .preparedTransactionOffset(0)
         .propertiesText(text)
@@ -227,16 +192,14 @@ public final class RedeliveryService {
   }
 
   private CompletionStage<SendReceipt> appendDeadLetter(Message message) {
-    return dependencies
-        .messageWriter()
-        .write(
-            WriteBatch.of(new Mutation.Append(message.queueId(), message)),
-            message.size(),
-            receipt -> {
-              dependencies.counters().deadLettered.increment();
-              return SendReceipts.of(
-                  message.queue(), receipt.outcome(0), message.uniqueKey().orElse(""));
-            });
+    return messageWriter.write(
+        WriteBatch.of(new Mutation.Append(message.queueId(), message)),
+        message.size(),
+        receipt -> {
+          counters.deadLettered.increment();
+          return SendReceipts.of(
+              message.queue(), receipt.outcome(0), message.uniqueKey().orElse(""));
+        });
   }
 
   /**

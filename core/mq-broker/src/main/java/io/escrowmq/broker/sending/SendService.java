@@ -173,7 +173,9 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return dependencies.admissionControl().serve(() -> dependencies.keyed().send(request, key));
+    return dependencies
+        .admissionControl()
+        .serve(() -> dependencies.keyed().send(request, key, SendOrigin.KEYED));
   }
 
   @Override
@@ -311,7 +313,7 @@ public final class SendService implements SendServices {
     return BrokerExceptions.unwrapped(
         dependencies
             .delayed()
-            .hold(queue, message, key, deliverAtMs, record)
+            .hold(message, key, deliverAtMs, record)
             .thenApply(id -> {
               dependencies.counters().sent(queue.topic(), 1, size);
               RecallHandle handle =

@@ -28,23 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards half messages and transaction decisions to the coordinator. Non-blocking. */
-public final class TransactionService implements TransactionServices {
-
-  private final TransactionCoordinator coordinator;
-  private final BrokerAdmissionControl brokerAdmissionControl;
-  private final ExternalCheckChannel checks;
-  private final AckLatencyHistogram ackLatency;
-
-  public TransactionService(
-      TransactionCoordinator coordinator,
-      BrokerAdmissionControl brokerAdmissionControl,
-      ExternalCheckChannel checks,
-      AckLatencyHistogram ackLatency) {
-    this.ackLatency = ackLatency;
-    this.checks = checks;
-    this.coordinator = coordinator;
-    this.brokerAdmissionControl = brokerAdmissionControl;
-  }
+public record TransactionService(
+    TransactionCoordinator coordinator,
+    BrokerAdmissionControl brokerAdmissionControl,
+    ExternalCheckChannel checks,
+    AckLatencyHistogram ackLatency)
+    implements TransactionServices {
 
   /** Holds the message until its transaction is decided. */
   public CompletionStage<SendReceipt> prepare(AdmittedMessage half) {

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -89,8 +88,7 @@ record StreamEventReader(
       throw new StreamRejectedException(
           "a request may read at most " + MAX_CURSORS + " queues", "Request fewer queues.");
     }
-    Optional.ofNullable(dependencies.checks().groups().stored(application.name()))
-        .ifPresent(dependencies.checks().throttle()::admit);
+    dependencies.checks().throttle().admit(application.name(), dependencies.checks().groups());
     Map<String, String> steps = new HashMap<>();
     Map<String, String> inputs = new HashMap<>();
     List<QueueId> queues = new ArrayList<>(cursors.size());

@@ -468,7 +468,7 @@ public final class TopicManager implements TopicServices {
   public boolean isApplicationTopic(String topic) {
     return !isSystemName(topic)
         && !topic.equals(TopicNames.TRACE)
-        && !MessageOrigin.holdsFailed(topic);
+        && !MessageOrigin.isRetryOrDeadLetter(topic);
   }
 
   private void checkQueues(String topic, String queueKind, int queues) {

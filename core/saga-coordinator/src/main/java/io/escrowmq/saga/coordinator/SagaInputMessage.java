@@ -65,9 +65,6 @@ public sealed interface SagaInputMessage {
       String step,
       Options options)
       implements SagaInputMessage {
-    Answer(CommandToken token, Result result, String text, boolean followUp, String step) {
-      this(token, result, text, followUp, step, Options.NONE);
-    }
 
     @Override
     public List<String> topics() {
@@ -83,9 +80,7 @@ public sealed interface SagaInputMessage {
    * @param service the identity of the sender's database; may be empty
    * @param serviceName the name that operators see for the sender; may be empty
    */
-  record Options(int attempt, long retryAfterMs, String service, String serviceName) {
-    static final Options NONE = new Options(0, -1, "", "");
-  }
+  record Options(int attempt, long retryAfterMs, String service, String serviceName) {}
 
   /** The kinds of replies. */
   enum Result {

@@ -63,16 +63,6 @@ public final class SagaStateMachine {
     this.time = time;
   }
 
-  /** Creates a state machine for a time on which all clocks agree. */
-  public SagaStateMachine(SagaInstance sagaInstance, PayloadStore stored, long nowMs) {
-    this(sagaInstance, stored, SagaTime.at(nowMs));
-  }
-
-  /** Starts a new saga whose start has no properties. */
-  public static Effects start(SagaInputMessage.Start start, String id, String secret, long nowMs) {
-    return new SagaStarter(start, StartProperties.NONE, secret).start(id, SagaTime.at(nowMs));
-  }
-
   /** Handles a service's reply, whose token {@link CommandToken#isOf belongs to} this saga. */
   public Effects answer(SagaInputMessage.Answer answer) {
     StepProgress stepProgress = sagaInstance.steps.get(answer.token().step());

@@ -14,8 +14,6 @@ import java.util.Map;
  *     repeated end messages
  */
 public record StartProperties(String headers, boolean detailedEnd) {
-  /** The properties of a start that has none. */
-  public static final StartProperties NONE = new StartProperties("", false);
 
   private static final String END_FORMAT = "EMQ_SAGA_END";
 

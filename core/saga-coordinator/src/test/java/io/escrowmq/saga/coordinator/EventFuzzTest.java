@@ -37,7 +37,10 @@ final class EventFuzzTest {
       return;
     }
     if (sagaInputMessage instanceof SagaInputMessage.Start start) {
-      assertThat(SagaStateMachine.start(start, "id", "secret", 1).messages())
+      assertThat(
+              new SagaStarter(start, new StartProperties("", false), "secret")
+                  .start("id", SagaTime.at(1))
+                  .messages())
           .isNotEmpty()
           .allSatisfy(outgoingMessage ->
               assertThat(SagaJson.object("a letter", outgoingMessage.body()).text("key"))

@@ -28,22 +28,23 @@ final class SagaRowCodecTest {
             {"saga":"s","key":"k","steps":[{"name":"a","command":1},{"name":"b","command":2,"pivot":true}]}\
             """);
     SagaStateMachine.Effects first =
-        SagaStateMachine.start(
-            (SagaInputMessage.Start) start, "33e9e74cca09ad0fbf8beb35cb25b885", "secret", 1_000);
+        new SagaStarter((SagaInputMessage.Start) start, new StartProperties("", false), "secret")
+            .start("33e9e74cca09ad0fbf8beb35cb25b885", SagaTime.at(1_000));
     SagaInstance sagaInstance = first.saga();
     PayloadStore payloadStore = key -> Optional.ofNullable(first.payloads().get(key));
     var _ =
-        new SagaStateMachine(sagaInstance, payloadStore, 2_000)
+        new SagaStateMachine(sagaInstance, payloadStore, SagaTime.at(2_000))
             .answer(
                 new SagaInputMessage.Answer(
                     CommandToken.of(sagaInstance, 0, StepAction.DO),
                     SagaInputMessage.Result.FAILED,
                     "down",
                     false,
-                    ""));
+                    "",
+                    new SagaInputMessage.Options(0, -1, "", "")));
     var _ =
         new OperatorActions(
-                new SagaStateMachine(sagaInstance, payloadStore, 2_500),
+                new SagaStateMachine(sagaInstance, payloadStore, SagaTime.at(2_500)),
                 Optional.of(Duration.ofMinutes(1)))
             .execute(new SagaWish(SagaWish.Kind.DONE, "a", "{}"), "ann", "ticket 7");
     return sagaInstance;
@@ -56,7 +57,10 @@ final class SagaRowCodecTest {
 
     SagaInstance sagaInstance = SagaRowCodec.read(Base64.getDecoder().decode(FORMAT_1));
     assertThat(sagaInstance).usingRecursiveComparison().isEqualTo(proposed());
-    assertThat(new SagaStateMachine(sagaInstance, _ -> Optional.of("1"), 3_000).tick(0).messages())
+    assertThat(
+            new SagaStateMachine(sagaInstance, _ -> Optional.of("1"), SagaTime.at(3_000))
+                .tick(0)
+                .messages())
         .singleElement()
         .extracting(SagaMessages.OutgoingMessage::body)
         .isEqualTo(

@@ -88,8 +88,13 @@ public final class LinkCodec {
   /** Reads the result of {@link #writeOptional}. */
   static <K, V> Map<K, V> readOptional(
       ByteReader in, Function<ByteReader, K> key, Function<ByteReader, V> value) {
-    Map<K, V> map = new HashMap<>();
-    for (int left = in.hasMore() ? in.between(0, LinkLimits.MAX_QUEUES) : 0; left > 0; left--) {
+    return in.hasMore() ? readMap(in, new HashMap<>(), key, value) : Map.of();
+  }
+
+  /** Reads a list of keys and values into the given map, and returns that map. */
+  static <K, V> Map<K, V> readMap(
+      ByteReader in, Map<K, V> map, Function<ByteReader, K> key, Function<ByteReader, V> value) {
+    for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
       map.put(key.apply(in), value.apply(in));
     }
     return map;

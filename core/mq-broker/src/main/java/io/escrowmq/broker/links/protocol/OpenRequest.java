@@ -27,15 +27,8 @@ public record OpenRequest(
     String sourceBroker = LinkCodec.name(in);
     long sessionId = in.int64();
     SourceDescription source = SourceDescription.readRequired(in);
-    Map<QueueId, LinkPosition.Target> targets = readTargets(in);
+    Map<QueueId, LinkPosition.Target> targets =
+        LinkCodec.readMap(in, new TreeMap<>(), LinkCodec::queue, LinkPosition.Target::read);
     return new OpenRequest(sourceBroker, sessionId, source.withOptional(in), targets);
-  }
-
-  private static Map<QueueId, LinkPosition.Target> readTargets(ByteReader in) {
-    Map<QueueId, LinkPosition.Target> targets = new TreeMap<>();
-    for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
-      targets.put(LinkCodec.queue(in), LinkPosition.Target.read(in));
-    }
-    return targets;
   }
 }

@@ -98,10 +98,8 @@ public record SourceDescription(
   static SourceDescription readRequired(ByteReader in) {
     List<Incarnation> incarnations = Incarnation.readAll(in);
     List<SourceQueue> queues = LinkCodec.list(in, LinkLimits.MAX_QUEUES, SourceQueue::read);
-    Map<String, String> refusals = new TreeMap<>();
-    for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
-      refusals.put(LinkCodec.name(in), LinkCodec.text(in));
-    }
+    Map<String, String> refusals =
+        LinkCodec.readMap(in, new TreeMap<>(), LinkCodec::name, LinkCodec::text);
     return new SourceDescription(incarnations, queues, refusals, Map.of());
   }
 }
