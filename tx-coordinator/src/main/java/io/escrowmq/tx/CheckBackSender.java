@@ -11,7 +11,9 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.tx.requests.CheckChannel;
+import io.escrowmq.tx.TransactionStateMachine.CheckStep;
+import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
+import io.escrowmq.tx.requests.CheckChannel.CheckSendResult;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
@@ -39,36 +41,37 @@ final class CheckBackSender {
   private static final int MAX_IN_FLIGHT = 1024;
   private static final long IN_FLIGHT_TIMEOUT_MS = 10_000;
   private static final long RETRY_PAUSE_MS = 5_000;
-  private static final int ANSWERED_HALF_LIMIT = 50_000;
+  private static final int ANSWERED_GENERATION_SIZE = 50_000;
 
   private final Storage storage;
   private final CheckScheduler.CheckContext context;
-  private final Consumer<TxHandle> outdated;
+  private final Consumer<TxHandle> onAttributesChanged;
   private final Function<DecisionRequest, CompletionStage<Ended>> decider;
   private final GroupCheckRateLimiters rateLimiters;
   private final Map<TxHandle, Ticket> inFlight = new ConcurrentHashMap<>();
-  private final RecentHandleCache<Boolean> answered = new RecentHandleCache<>(ANSWERED_HALF_LIMIT);
+  private final RecentHandleCache<Boolean> answered =
+      new RecentHandleCache<>(ANSWERED_GENERATION_SIZE);
   private final List<CompletableFuture<?>> running = new ArrayList<>();
-  private final Set<TxHandle> begun = new HashSet<>();
+  private final Set<TxHandle> startedInRun = new HashSet<>();
   private final CheckTimeCorrector correction;
   private long tickets;
 
   /**
-   * @param outdated notified of the handles whose attributes changed
+   * @param onAttributesChanged notified of the handles whose attributes changed
    * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckBackSender(
       Storage storage,
       CheckScheduler.CheckContext context,
       GroupCheckRateLimiters rateLimiters,
-      Consumer<TxHandle> outdated,
+      Consumer<TxHandle> onAttributesChanged,
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.decider = decider;
     this.storage = storage;
     this.context = context;
     this.rateLimiters = rateLimiters;
-    this.outdated = outdated;
-    this.correction = new CheckTimeCorrector(storage, context, outdated);
+    this.onAttributesChanged = onAttributesChanged;
+    this.correction = new CheckTimeCorrector(storage, context, onAttributesChanged);
   }
 
   /** The result of a visit. */
@@ -76,7 +79,7 @@ final class CheckBackSender {
     /** The transaction was checked, parked or postponed, or an action is already in flight. */
     HANDLED,
     /** No member of the group is connected. The transaction stays due. */
-    NOBODY,
+    NO_PRODUCER,
     /** The group's rate limit is reached. The transaction stays due. */
     BACKLOG
   }
@@ -105,7 +108,7 @@ final class CheckBackSender {
    *     that began under the old clock must finish first
    */
   boolean begin(long nowMs) {
-    abandonLate(nowMs);
+    abandonTimedOut(nowMs);
     if (correction.isPending() && !inFlight.isEmpty()) {
       return false;
     }
@@ -123,7 +126,7 @@ final class CheckBackSender {
    * write is never abandoned, however slow: until it completes, the hold appears unchecked, so the
    * same check-back would be sent again or the same transaction parked twice.
    */
-  private void abandonLate(long nowMs) {
+  private void abandonTimedOut(long nowMs) {
     // A ticket dated in the future was issued before the clock was set back.
     inFlight
         .values()
@@ -136,7 +139,7 @@ final class CheckBackSender {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]));
     running.clear();
-    begun.clear();
+    startedInRun.clear();
     return all;
   }
 
@@ -153,8 +156,8 @@ final class CheckBackSender {
    */
   boolean processSchedule(long nowMs) {
     boolean done = true;
-    for (String group : context.groupCheckSchedule().groups()) {
-      if (!rateLimiters.isWaiting(group) && context.groupCheckSchedule().isDue(group, nowMs)) {
+    for (String group : context.schedule().groups()) {
+      if (!rateLimiters.isWaiting(group) && context.schedule().isDue(group, nowMs)) {
         done &= processSchedule(group, rateLimiters.of(group, nowMs), nowMs);
       }
     }
@@ -163,13 +166,13 @@ final class CheckBackSender {
 
   private boolean processSchedule(String group, GroupCheckRateLimiter limiter, long nowMs) {
     while (limiter.hasToken() && !isFull()) {
-      Optional<TxHandle> next = context.groupCheckSchedule().take(group, nowMs);
+      Optional<TxHandle> next = context.schedule().take(group, nowMs);
       if (next.isEmpty()) {
         return true;
       }
       visitIfDue(group, next.get(), nowMs);
     }
-    return !limiter.present() || !context.groupCheckSchedule().isDue(group, nowMs);
+    return !limiter.connected() || !context.schedule().isDue(group, nowMs);
   }
 
   private void visitIfDue(String group, TxHandle handle, long nowMs) {
@@ -185,7 +188,7 @@ final class CheckBackSender {
       return;
     }
     if (entry.get().wakeAtMs() > nowMs) {
-      context.groupCheckSchedule().add(group, handle, entry.get().wakeAtMs());
+      context.schedule().add(group, handle, entry.get().wakeAtMs());
     } else {
       visit(entry.get(), nowMs);
     }
@@ -199,42 +202,40 @@ final class CheckBackSender {
    */
   VisitResult visit(HoldEntry entry, long nowMs) {
     try {
-      return switch (context.transactionStateMachine().check(entry, nowMs)) {
-        case TransactionStateMachine.CheckStep.Park park ->
+      return switch (context.stateMachine().check(entry, nowMs)) {
+        case CheckStep.Park park ->
             runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park, nowMs));
-        case TransactionStateMachine.CheckStep.GiveUp giveUp ->
+        case CheckStep.GiveUp giveUp ->
             runExclusively(giveUp.handle(), entry, writeTicket(nowMs), (_, _) -> rollBack(giveUp));
-        case TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack ->
-            checkIfAllowed(entry, sendCheckBack, nowMs);
+        case CheckStep.SendCheckBack due -> checkIfAllowed(entry, due, nowMs);
       };
     } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
       // A problem with one transaction must not delay the others.
       context.events().checkError("Transaction " + entry.id() + " could not be checked", e);
-      track(write(context.transactionStateMachine().postponed(entry, nowMs)));
+      track(write(context.stateMachine().postponed(entry, nowMs)));
       return VisitResult.HANDLED;
     }
   }
 
-  private VisitResult checkIfAllowed(
-      HoldEntry entry, TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack, long nowMs) {
-    String group = sendCheckBack.attributes().producerGroup();
+  private VisitResult checkIfAllowed(HoldEntry entry, CheckStep.SendCheckBack due, long nowMs) {
+    String group = due.attributes().producerGroup();
     GroupCheckRateLimiter limiter = rateLimiters.of(group, nowMs);
-    if (!limiter.present()) {
-      context.groupCheckSchedule().add(group, sendCheckBack.handle(), entry.wakeAtMs());
-      return VisitResult.NOBODY;
+    if (!limiter.connected()) {
+      context.schedule().add(group, due.handle(), entry.wakeAtMs());
+      return VisitResult.NO_PRODUCER;
     }
     if (!limiter.hasToken()) {
-      context.groupCheckSchedule().add(group, sendCheckBack.handle(), entry.wakeAtMs());
+      context.schedule().add(group, due.handle(), entry.wakeAtMs());
       rateLimiters.backlog(group);
       return VisitResult.BACKLOG;
     }
     return runExclusively(
-        sendCheckBack.handle(),
+        due.handle(),
         entry,
         new Ticket(tickets++, nowMs, false),
         (held, ticket) -> {
           limiter.take();
-          return send(sendCheckBack, held, ticket, nowMs);
+          return send(due, held, ticket, nowMs);
         });
   }
 
@@ -251,7 +252,7 @@ final class CheckBackSender {
    */
   private VisitResult runExclusively(
       TxHandle handle, HoldEntry entry, Ticket ticket, Action operation) {
-    if (begun.contains(handle) || inFlight.putIfAbsent(handle, ticket) != null) {
+    if (startedInRun.contains(handle) || inFlight.putIfAbsent(handle, ticket) != null) {
       return VisitResult.HANDLED;
     }
     CompletionStage<Void> action;
@@ -261,7 +262,7 @@ final class CheckBackSender {
         inFlight.remove(handle, ticket);
         return VisitResult.HANDLED;
       }
-      begun.add(handle);
+      startedInRun.add(handle);
       action = operation.begin(held.get(), ticket);
     } catch (RuntimeException e) {
       inFlight.remove(handle, ticket);
@@ -279,12 +280,12 @@ final class CheckBackSender {
     return new Ticket(tickets++, nowMs, true);
   }
 
-  private CompletionStage<Void> park(TransactionStateMachine.CheckStep.Park park, long nowMs) {
+  private CompletionStage<Void> park(CheckStep.Park park, long nowMs) {
     TransactionSpans spans = context.events().spans();
     List<TracedMessage> traced = spans.messagesOf(park.handle());
     return write(park.batch())
         .thenAccept(receipt -> {
-          outdated.accept(park.handle());
+          onAttributesChanged.accept(park.handle());
           if (receipt.applied()) {
             context.events().parked(park);
             spans.record(
@@ -295,125 +296,108 @@ final class CheckBackSender {
         });
   }
 
-  private CompletionStage<Void> rollBack(TransactionStateMachine.CheckStep.GiveUp giveUp) {
+  private CompletionStage<Void> rollBack(CheckStep.GiveUp giveUp) {
     DecisionMaker rule =
         new DecisionMaker(DecisionMaker.Kind.POLICY, "check-policy", giveUp.reason().name());
     return decider
         .apply(
             new DecisionRequest(
                 giveUp.handle(), giveUp.attributes().producerGroup(), Decision.ROLLBACK, rule))
-        .thenAccept(_ -> outdated.accept(giveUp.handle()));
+        .thenAccept(_ -> onAttributesChanged.accept(giveUp.handle()));
   }
 
   private CompletionStage<Void> send(
-      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
-      HeldMessage held,
-      Ticket ticket,
-      long nowMs) {
-    CheckChannel.CheckRequest checkRequest = buildRequest(sendCheckBack, held);
-    return sendAndTrace(checkRequest, nowMs)
+      CheckStep.SendCheckBack due, HeldMessage held, Ticket ticket, long nowMs) {
+    CheckRequest request = buildRequest(due, held);
+    return sendAndTrace(request, nowMs)
         .exceptionally(e -> {
           context
               .events()
-              .checkError("A check-back to group " + checkRequest.producerGroup() + " failed", e);
-          return new CheckChannel.CheckSendResult.NotWritten();
+              .checkError("A check-back to group " + request.producerGroup() + " failed", e);
+          return new CheckSendResult.NotWritten();
         })
-        .thenCompose(result -> onSendResult(sendCheckBack, checkRequest, result, ticket, nowMs));
+        .thenCompose(result -> onSendResult(due, request, result, ticket, nowMs));
   }
 
-  private CompletionStage<CheckChannel.CheckSendResult> sendAndTrace(
-      CheckChannel.CheckRequest checkRequest, long nowMs) {
+  private CompletionStage<CheckSendResult> sendAndTrace(CheckRequest request, long nowMs) {
     TransactionSpans spans = context.events().spans();
-    List<TracedMessage> traced = spans.messagesOf(checkRequest.handle());
-    CompletionStage<CheckChannel.CheckSendResult> sent =
-        GuardedStages.guarded(() -> context.channel().sendCheckBack(checkRequest));
+    List<TracedMessage> traced = spans.messagesOf(request.handle());
+    CompletionStage<CheckSendResult> sent =
+        GuardedStages.guarded(() -> context.channel().sendCheckBack(request));
     if (traced.isEmpty()) {
       return sent;
     }
     return sent.thenApply(result -> {
-      if (result instanceof CheckChannel.CheckSendResult.Written
-          || result instanceof CheckChannel.CheckSendResult.Later) {
+      if (result instanceof CheckSendResult.Written || result instanceof CheckSendResult.Later) {
         spans.record(
-            new MessageSpan.CheckedBack(checkRequest.producerGroup(), checkRequest.attempt()),
-            traced,
-            nowMs);
+            new MessageSpan.CheckedBack(request.producerGroup(), request.attempt()), traced, nowMs);
       }
       return result;
     });
   }
 
   private CompletionStage<Void> onSendResult(
-      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
-      CheckChannel.CheckRequest checkRequest,
-      CheckChannel.CheckSendResult result,
+      CheckStep.SendCheckBack due,
+      CheckRequest request,
+      CheckSendResult result,
       Ticket ticket,
       long nowMs) {
     return switch (result) {
-      case CheckChannel.CheckSendResult.NotWritten _ -> {
-        scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+      case CheckSendResult.NotWritten _ -> {
+        scheduleAt(request, nowMs + RETRY_PAUSE_MS);
         yield CompletableFuture.completedFuture(null);
       }
-      case CheckChannel.CheckSendResult.Busy _ -> {
-        rateLimiters.backlog(checkRequest.producerGroup());
-        scheduleAt(checkRequest, nowMs + 1);
+      case CheckSendResult.Busy _ -> {
+        rateLimiters.backlog(request.producerGroup());
+        scheduleAt(request, nowMs + 1);
         yield CompletableFuture.completedFuture(null);
       }
-      case CheckChannel.CheckSendResult.Written written ->
-          recordAttempt(
-              sendCheckBack, checkRequest, written.clientId(), Optional.empty(), ticket, nowMs);
-      case CheckChannel.CheckSendResult.Later later ->
-          recordAttempt(
-              sendCheckBack,
-              checkRequest,
-              later.clientId(),
-              Optional.of(later.after()),
-              ticket,
-              nowMs);
+      case CheckSendResult.Written written ->
+          recordAttempt(due, request, written.clientId(), Optional.empty(), ticket, nowMs);
+      case CheckSendResult.Later later ->
+          recordAttempt(due, request, later.clientId(), Optional.of(later.after()), ticket, nowMs);
     };
   }
 
   private CompletionStage<Void> recordAttempt(
-      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
-      CheckChannel.CheckRequest checkRequest,
+      CheckStep.SendCheckBack due,
+      CheckRequest request,
       String clientId,
       Optional<Duration> after,
       Ticket ticket,
       long nowMs) {
     context.events().checkSent();
-    if (!inFlight.replace(sendCheckBack.handle(), ticket, ticket.whileRecording())) {
+    if (!inFlight.replace(due.handle(), ticket, ticket.whileRecording())) {
       // The check-back was abandoned in the meantime, and may have been sent again with the same
       // attempt number.
       return CompletableFuture.completedFuture(null);
     }
-    HoldAttributes next = sendCheckBack.attributes().withCheckSent(clientId, nowMs);
-    WriteBatch batch =
-        context.transactionStateMachine().afterCheckSent(sendCheckBack, next, after, nowMs);
+    HoldAttributes next = due.attributes().withCheckSent(clientId, nowMs);
+    WriteBatch batch = context.stateMachine().afterCheckSent(due, next, after, nowMs);
     return write(batch)
         .whenComplete((receipt, error) -> {
-          outdated.accept(sendCheckBack.handle());
+          onAttributesChanged.accept(due.handle());
           if (error != null) {
             // The write may or may not have succeeded, so the same attempt number may be sent
             // twice.
-            scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+            scheduleAt(request, nowMs + RETRY_PAUSE_MS);
           } else if (receipt.applied()) {
-            scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
+            scheduleAt(request, TransactionStateMachine.wakeAtMs(batch));
           }
         })
         .thenAccept(_ -> {});
   }
 
-  private void scheduleAt(CheckChannel.CheckRequest checkRequest, long atMs) {
-    context.groupCheckSchedule().add(checkRequest.producerGroup(), checkRequest.handle(), atMs);
+  private void scheduleAt(CheckRequest request, long atMs) {
+    context.schedule().add(request.producerGroup(), request.handle(), atMs);
   }
 
-  private CheckChannel.CheckRequest buildRequest(
-      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack, HeldMessage held) {
-    HoldAttributes attributes = sendCheckBack.attributes();
-    boolean unanswered =
-        !attributes.lastAsked().isEmpty() && answered.find(sendCheckBack.handle()).isEmpty();
-    answered.remove(sendCheckBack.handle());
-    return new CheckChannel.CheckRequest(
-        sendCheckBack.handle(),
+  private CheckRequest buildRequest(CheckStep.SendCheckBack due, HeldMessage held) {
+    HoldAttributes attributes = due.attributes();
+    boolean unanswered = !attributes.lastAsked().isEmpty() && answered.find(due.handle()).isEmpty();
+    answered.remove(due.handle());
+    return new CheckRequest(
+        due.handle(),
         attributes.producerGroup(),
         held.message(),
         attributes.attempts() + 1,

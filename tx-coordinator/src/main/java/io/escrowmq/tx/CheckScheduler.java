@@ -75,29 +75,29 @@ final class CheckScheduler implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param outdated notified of the handles whose attributes changed
+   * @param onAttributesChanged notified of the handles whose attributes changed
    * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckScheduler(
       Storage storage,
       TimeSource time,
       CheckContext context,
-      Consumer<TxHandle> outdated,
+      Consumer<TxHandle> onAttributesChanged,
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.storage = storage;
     this.time = time;
     this.events = context.events();
     this.rateLimiters = new GroupCheckRateLimiters(context.policy(), context.channel());
-    this.sender = new CheckBackSender(storage, context, rateLimiters, outdated, decider);
+    this.sender = new CheckBackSender(storage, context, rateLimiters, onAttributesChanged, decider);
     this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
   }
 
   record CheckContext(
-      TransactionStateMachine transactionStateMachine,
+      TransactionStateMachine stateMachine,
       CheckPolicy policy,
       CheckChannel channel,
       TransactionEventReporter events,
-      GroupCheckSchedule groupCheckSchedule) {}
+      GroupCheckSchedule schedule) {}
 
   /**
    * The result of one run of the scheduler.
@@ -248,7 +248,7 @@ final class CheckScheduler implements AutoCloseable {
       if (beyondFront(entry)) {
         return true;
       }
-      if (sender.visit(entry, nowMs) == CheckBackSender.VisitResult.NOBODY) {
+      if (sender.visit(entry, nowMs) == CheckBackSender.VisitResult.NO_PRODUCER) {
         sweep.withoutProducer++;
       }
       sweep.cursor = Optional.of(entry);

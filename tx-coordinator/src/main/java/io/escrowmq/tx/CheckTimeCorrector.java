@@ -26,16 +26,18 @@ final class CheckTimeCorrector {
 
   private final Storage storage;
   private final CheckScheduler.CheckContext context;
-  private final Consumer<TxHandle> outdated;
+  private final Consumer<TxHandle> onAttributesChanged;
   private final AtomicReference<@Nullable ClockStep> pendingStep = new AtomicReference<>();
   private @Nullable ClockStep step;
   private Optional<HoldEntry> cursor = Optional.empty();
 
   CheckTimeCorrector(
-      Storage storage, CheckScheduler.CheckContext context, Consumer<TxHandle> outdated) {
+      Storage storage,
+      CheckScheduler.CheckContext context,
+      Consumer<TxHandle> onAttributesChanged) {
     this.storage = storage;
     this.context = context;
-    this.outdated = outdated;
+    this.onAttributesChanged = onAttributesChanged;
   }
 
   /** Records that the clock was set back. The scan starts with the scheduler's next run. */
@@ -83,7 +85,7 @@ final class CheckTimeCorrector {
   private Optional<CompletableFuture<?>> correct(HoldEntry entry, ClockStep current, long nowMs) {
     try {
       return context
-          .transactionStateMachine()
+          .stateMachine()
           .corrected(entry, current, nowMs)
           .map(batch ->
               storage
@@ -113,10 +115,10 @@ final class CheckTimeCorrector {
 
   private void written(HoldEntry entry, WriteBatch batch, WriteReceipt receipt) {
     TxHandle handle = TxHandle.of(entry.id()).orElseThrow();
-    outdated.accept(handle);
+    onAttributesChanged.accept(handle);
     if (receipt.applied()) {
       String group = HoldAttributes.decode(entry.attributes()).orElseThrow().producerGroup();
-      context.groupCheckSchedule().add(group, handle, TransactionStateMachine.wakeAtMs(batch));
+      context.schedule().add(group, handle, TransactionStateMachine.wakeAtMs(batch));
     }
   }
 }

@@ -125,10 +125,10 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest) {
-    CheckEndpoint endpoint = endpoints.get(checkRequest.producerGroup());
+  public CompletionStage<CheckSendResult> sendCheckBack(CheckRequest request) {
+    CheckEndpoint endpoint = endpoints.get(request.producerGroup());
     if (endpoint == null) {
-      return members.sendCheckBack(checkRequest);
+      return members.sendCheckBack(request);
     }
     if (!endpoint.isAvailable(time.steadyMs())) {
       return CompletableFuture.completedFuture(new CheckSendResult.NotWritten());
@@ -136,7 +136,7 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
     if (!endpoint.begin()) {
       return CompletableFuture.completedFuture(new CheckSendResult.Busy());
     }
-    return GuardedStages.guarded(() -> endpoint.check.checkBack(checkRequest))
+    return GuardedStages.guarded(() -> endpoint.check.checkBack(request))
         .toCompletableFuture()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle((answer, error) -> {
@@ -145,13 +145,13 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
             log.warn(
                 "Could not check back transactions of producer group {} through {};"
                     + " retrying in {} ms without counting an attempt: {}",
-                checkRequest.producerGroup(),
+                request.producerGroup(),
                 endpoint.check.name(),
                 pauseMs,
                 String.valueOf(GuardedStages.unwrapped(error)));
           }
           return error == null
-              ? answered(endpoint.check, checkRequest, answer)
+              ? answered(endpoint.check, request, answer)
               : CompletableFuture.<CheckSendResult>completedFuture(
                   new CheckSendResult.NotWritten());
         })
@@ -164,7 +164,7 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   }
 
   private CompletionStage<CheckSendResult> answered(
-      ExternalCheck check, CheckRequest checkRequest, ExternalCheck.Answer answer) {
+      ExternalCheck check, CheckRequest request, ExternalCheck.Answer answer) {
     return switch (answer) {
       case ExternalCheck.Answer.Unknown _ ->
           CompletableFuture.completedFuture(new CheckSendResult.Written(check.name()));
@@ -177,8 +177,8 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
           decider
               .apply(
                   new DecisionRequest(
-                      checkRequest.handle(),
-                      checkRequest.producerGroup(),
+                      request.handle(),
+                      request.producerGroup(),
                       decided.decision(),
                       new DecisionMaker(check.kind(), check.name(), "")))
               .thenApply(_ -> new CheckSendResult.Written(check.name()));

@@ -11,8 +11,8 @@ final class GroupCheckRateLimiter {
   private static final double INITIAL_RATE_FRACTION = 0.1;
 
   private final CheckPolicy policy;
-  private boolean present;
-  private long presentSinceMs;
+  private boolean connected;
+  private long connectedSinceMs;
   private long refilledMs;
   private double tokens;
 
@@ -22,23 +22,23 @@ final class GroupCheckRateLimiter {
 
   /** Records whether a member of the group is currently connected. */
   void observe(boolean reachable, long nowMs) {
-    if (reachable && !present) {
-      presentSinceMs = nowMs;
+    if (reachable && !connected) {
+      connectedSinceMs = nowMs;
       refilledMs = nowMs;
       tokens = Math.max(1, policy.groupBurst() * INITIAL_RATE_FRACTION);
     }
-    present = reachable;
-    if (present) {
+    connected = reachable;
+    if (connected) {
       refill(nowMs);
     }
   }
 
-  boolean present() {
-    return present;
+  boolean connected() {
+    return connected;
   }
 
   boolean hasToken() {
-    return present && tokens >= 1;
+    return connected && tokens >= 1;
   }
 
   void take() {
@@ -48,18 +48,18 @@ final class GroupCheckRateLimiter {
   private void refill(long nowMs) {
     if (nowMs < refilledMs) {
       // The clock was set back. Keeps both the tokens and the time since the group connected.
-      presentSinceMs -= refilledMs - nowMs;
+      connectedSinceMs -= refilledMs - nowMs;
       refilledMs = nowMs;
     }
     long elapsedMs = nowMs - refilledMs;
     refilledMs = nowMs;
-    double perMs = share(nowMs) * policy.groupRatePerSecond() / 1000.0;
+    double perMs = rateFraction(nowMs) * policy.groupRatePerSecond() / 1000.0;
     tokens = Math.min(policy.groupBurst(), tokens + elapsedMs * perMs);
   }
 
-  private double share(long nowMs) {
+  private double rateFraction(long nowMs) {
     long rampMs = policy.ramp().toMillis();
-    long sinceMs = nowMs - presentSinceMs;
+    long sinceMs = nowMs - connectedSinceMs;
     return sinceMs >= rampMs
         ? 1
         : INITIAL_RATE_FRACTION + (1 - INITIAL_RATE_FRACTION) * sinceMs / rampMs;

@@ -21,7 +21,7 @@ record KeyPrefix(long bits) {
   private static final int REST_BITS = 16;
 
   private static final long REST_MASK = (1L << REST_BITS) - 1;
-  private static final int SUM_BITS = 16;
+  private static final int CHECKSUM_BITS = 16;
   private static final int HEX = 16;
 
   /**
@@ -29,9 +29,9 @@ record KeyPrefix(long bits) {
    * key ends with 8 hexadecimal digits of milliseconds since the beginning of the month and 4
    * digits of a counter (source: Apache RocketMQ 5.x client, unique message id).
    */
-  private static final int SHORT_ID = 32;
+  private static final int IPV4_ID_LENGTH = 32;
 
-  private static final int LONG_ID = 56;
+  private static final int IPV6_ID_LENGTH = 56;
   private static final int TIME_FROM_END = 12;
   private static final int COUNTER_FROM_END = 4;
 
@@ -43,7 +43,7 @@ record KeyPrefix(long bits) {
     long time = timestampOf(key);
     // For a key without a timestamp, the checksum takes the timestamp's place.
     long begin = (time < 0 ? sum.getValue() : time) >>> 1;
-    return new KeyPrefix(begin << SUM_BITS | sum.getValue() & (1L << SUM_BITS) - 1);
+    return new KeyPrefix(begin << CHECKSUM_BITS | sum.getValue() & (1L << CHECKSUM_BITS) - 1);
   }
 
   /** Whether a key has the form of the ids that official clients assign to messages. */
@@ -75,7 +75,7 @@ record KeyPrefix(long bits) {
    */
   private static long timestampOf(String key) {
     int length = key.length();
-    if (length != SHORT_ID && length != LONG_ID) {
+    if (length != IPV4_ID_LENGTH && length != IPV6_ID_LENGTH) {
       return -1;
     }
     long time = 0;

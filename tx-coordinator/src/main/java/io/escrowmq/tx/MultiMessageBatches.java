@@ -51,7 +51,7 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
    * @param changes the index of each member's release or reschedule in the batch, by sequence
    *     number
    */
-  record Attempt(
+  record DecisionBatch(
       WriteBatch batch, SortedMap<Integer, Integer> holds, SortedMap<Integer, Integer> changes) {
 
     /** Returns the members that are registered but that the store does not hold. */
@@ -139,7 +139,7 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
    * Returns the batch that decides all messages at once (rows T5 and T7 in {@code
    * docs/transactions.md}).
    */
-  Attempt decide(
+  DecisionBatch decide(
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
@@ -186,11 +186,11 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
             ? new Mutation.Release(transaction.holdId())
             : new Mutation.Discard(transaction.holdId()));
     batch.add(audit(request, anchor, register, nowMs));
-    return new Attempt(WriteBatch.builder().addAll(batch).build(), holds, changes);
+    return new DecisionBatch(WriteBatch.builder().addAll(batch).build(), holds, changes);
   }
 
   static List<Placed> placed(
-      Attempt attempt, MultiMessageRows.Register register, WriteReceipt receipt) {
+      DecisionBatch attempt, MultiMessageRows.Register register, WriteReceipt receipt) {
     List<Placed> placed = new ArrayList<>();
     attempt
         .changes()

@@ -49,7 +49,7 @@ public final class MultiMessageCoordinator {
   private final Storage storage;
   private final TimeSource time;
   private final HandleGenerator handleGenerator;
-  private final TransactionStateMachine transactionStateMachine;
+  private final TransactionStateMachine stateMachine;
   private final MultiMessageBatches batches;
   private final TransactionEffects effects;
   private final TransactionStateReader reader;
@@ -62,13 +62,13 @@ public final class MultiMessageCoordinator {
       Storage storage,
       TimeSource time,
       HandleGenerator handleGenerator,
-      TransactionStateMachine transactionStateMachine,
+      TransactionStateMachine stateMachine,
       TransactionEffects effects,
       DecisionLoop loop) {
     this.storage = storage;
     this.time = time;
     this.handleGenerator = handleGenerator;
-    this.transactionStateMachine = transactionStateMachine;
+    this.stateMachine = stateMachine;
     this.batches = new MultiMessageBatches(handleGenerator);
     this.effects = effects;
     this.reader = new TransactionStateReader(storage);
@@ -105,7 +105,7 @@ public final class MultiMessageCoordinator {
             request.immunity(),
             0,
             transaction -> MultiMessageBatches.anchor(request, transaction, nowMs));
-    TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, nowMs);
+    TransactionStateMachine.Held held = stateMachine.hold(half, handle, nowMs);
     return storage
         .write(held.batch())
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
@@ -145,7 +145,7 @@ public final class MultiMessageCoordinator {
     TxHandle transaction = handle(transactionId);
     return loop.read(() ->
         switch (reader.read(transaction)) {
-          case TransactionState.Nothing _ -> throw MultiMessageErrors.notFound(transactionId);
+          case TransactionState.NotFound _ -> throw MultiMessageErrors.notFound(transactionId);
           case TransactionState.Decided it ->
               new View(
                   (it.decision() == Decision.COMMIT ? State.COMMITTED : State.ROLLED_BACK).name(),
@@ -218,7 +218,7 @@ public final class MultiMessageCoordinator {
               "two transactions share the handle " + handle + "; open this one with another key");
       case TransactionState.Decided it ->
           throw MultiMessageErrors.decided(half.uniqueKey().orElseThrow(), it.decision());
-      case TransactionState.Nothing _ ->
+      case TransactionState.NotFound _ ->
           throw new IllegalStateException(
               "the store reports " + handle + " as held but has no record of it");
     };
@@ -327,7 +327,7 @@ public final class MultiMessageCoordinator {
     if (!absent.isEmpty()) {
       return new Step.Complete<>(new Ended.Incomplete(absent));
     }
-    MultiMessageBatches.Attempt attempt =
+    MultiMessageBatches.DecisionBatch attempt =
         batches.decide(request, anchor, endState.register(), time.nowMs());
     return new Step.Write<>(
         attempt.batch(),

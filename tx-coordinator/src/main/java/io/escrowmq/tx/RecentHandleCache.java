@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class RecentHandleCache<V> {
 
-  private final int halfLimit;
+  private final int generationSize;
   private final AtomicInteger youngCount = new AtomicInteger();
   private volatile ConcurrentHashMap<TxHandle, V> young = new ConcurrentHashMap<>();
   private volatile ConcurrentHashMap<TxHandle, V> old = new ConcurrentHashMap<>();
 
   /**
-   * @param halfLimit the size of one generation; the cache holds at most about twice as many
+   * @param generationSize the size of one generation; the cache holds at most about twice as many
    *     entries
    */
-  RecentHandleCache(int halfLimit) {
-    this.halfLimit = halfLimit;
+  RecentHandleCache(int generationSize) {
+    this.generationSize = generationSize;
   }
 
   Optional<V> find(TxHandle handle) {
@@ -30,7 +30,7 @@ final class RecentHandleCache<V> {
   }
 
   void put(TxHandle handle, V value) {
-    if (youngCount.incrementAndGet() > halfLimit) {
+    if (youngCount.incrementAndGet() > generationSize) {
       rotate();
     }
     young.put(handle, value);
@@ -44,7 +44,7 @@ final class RecentHandleCache<V> {
   }
 
   private synchronized void rotate() {
-    if (youngCount.get() > halfLimit) {
+    if (youngCount.get() > generationSize) {
       old = young;
       young = new ConcurrentHashMap<>();
       youngCount.set(1);

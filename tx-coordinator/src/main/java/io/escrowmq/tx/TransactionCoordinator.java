@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  */
 public final class TransactionCoordinator implements AutoCloseable {
 
-  private static final int RECENT_HALF_LIMIT = 20_000;
+  private static final int RECENT_GENERATION_SIZE = 20_000;
   private static final int MAX_INCARNATIONS = 10_000;
   private static final int MAX_ATTEMPTS = 5;
   private static final int OLDEST_SCAN_LIMIT = 10_000;
@@ -52,10 +52,10 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final Storage storage;
   private final TimeSource time;
   private final HandleGenerator handleGenerator;
-  private final TransactionStateMachine transactionStateMachine;
+  private final TransactionStateMachine stateMachine;
   private final DecisionAuthorizer decisionAuthorizer;
-  private final RecentHandleCache<TransactionState.Open> recentHandleCache =
-      new RecentHandleCache<>(RECENT_HALF_LIMIT);
+  private final RecentHandleCache<TransactionState.Open> recentlyOpened =
+      new RecentHandleCache<>(RECENT_GENERATION_SIZE);
   private final DecisionLoop loop;
   private final TransactionEffects effects;
   private final CheckScheduler scheduler;
@@ -72,9 +72,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.rules = rules;
     this.time = time;
     this.handleGenerator = handleGenerator;
-    this.transactionStateMachine = context.transactionStateMachine();
+    this.stateMachine = context.stateMachine();
     this.loop = new DecisionLoop(storage);
-    this.effects = new TransactionEffects(time, context.events(), context.groupCheckSchedule());
+    this.effects = new TransactionEffects(time, context.events(), context.schedule());
     this.decisionAuthorizer =
         new DecisionAuthorizer(
             new TransactionStateReader(storage),
@@ -84,11 +84,9 @@ public final class TransactionCoordinator implements AutoCloseable {
                 new CursorCipher(handleGenerator),
                 new HeldMessageReader(storage, handleGenerator)),
             storage.escrow());
-    this.scheduler =
-        new CheckScheduler(storage, time, context, recentHandleCache::remove, this::end);
+    this.scheduler = new CheckScheduler(storage, time, context, recentlyOpened::remove, this::end);
     this.multiMessage =
-        new MultiMessageCoordinator(
-            storage, time, handleGenerator, transactionStateMachine, effects, loop);
+        new MultiMessageCoordinator(storage, time, handleGenerator, stateMachine, effects, loop);
   }
 
   /**
@@ -162,7 +160,7 @@ public final class TransactionCoordinator implements AutoCloseable {
               ? handleGenerator.fresh()
               : handleGenerator.of(half, half.uniqueKey().get(), 0);
       // Nearly all half messages are new, so the hold is written without reading first.
-      TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, time.nowMs());
+      TransactionStateMachine.Held held = stateMachine.hold(half, handle, time.nowMs());
       return storage
           .write(held.batch())
           .thenCompose(receipt -> {
@@ -198,7 +196,7 @@ public final class TransactionCoordinator implements AutoCloseable {
           request.decider().kind() == DecisionMaker.Kind.OPERATOR
                   || effects.events().spans().needsLoad(request.handle())
               ? Optional.empty()
-              : recentHandleCache
+              : recentlyOpened
                   .find(request.handle())
                   .filter(open -> !decisionAuthorizer.needsMessage(request, open));
       hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
@@ -230,7 +228,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   private CompletionStage<TransactionState> approved(DecisionRequest request, boolean before) {
     return before || request.approval().isEmpty()
-        ? CompletableFuture.completedFuture(new TransactionState.Nothing())
+        ? CompletableFuture.completedFuture(new TransactionState.NotFound())
         : loop.read(() -> decisionAuthorizer.read(request));
   }
 
@@ -325,7 +323,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (outcome.result() != Outcome.Result.APPLIED) {
       return new HalfOutcome.AlreadyCommitted(held.txHandle());
     }
-    recentHandleCache.put(held.txHandle(), held.open());
+    recentlyOpened.put(held.txHandle(), held.open());
     effects.held(held);
     return new HalfOutcome.Prepared(held.txHandle(), held.open().queue());
   }
@@ -348,7 +346,7 @@ public final class TransactionCoordinator implements AutoCloseable {
           return new HalfMessageLookup(
               handle, Optional.of(new HalfOutcome.AlreadyPrepared(handle, open.queue())));
         }
-        case TransactionState.Nothing _ -> {
+        case TransactionState.NotFound _ -> {
           return new HalfMessageLookup(handle, Optional.empty());
         }
         case TransactionState.Decided it -> {
@@ -367,8 +365,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (lookup.outcome().isPresent()) {
       return new Step.Complete<>(lookup.outcome().get());
     }
-    TransactionStateMachine.Held held =
-        transactionStateMachine.hold(half, lookup.txHandle(), time.nowMs());
+    TransactionStateMachine.Held held = stateMachine.hold(half, lookup.txHandle(), time.nowMs());
     return new Step.Write<>(
         held.batch(),
         receipt ->
@@ -387,7 +384,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         known,
         () -> decisionAuthorizer.read(request),
         (now, _) ->
-            switch (transactionStateMachine.end(request, now, time.nowMs())) {
+            switch (stateMachine.end(request, now, time.nowMs())) {
               case EndStep.Reply reply -> new Step.Complete<>(reply.outcome());
               case EndStep.Conflict it ->
                   effects.conflict(
@@ -407,7 +404,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   private Step<Ended> decided(
       DecisionRequest request, EndStep.WriteDecision step, boolean applied) {
-    recentHandleCache.remove(request.handle());
+    recentlyOpened.remove(request.handle());
     if (!applied) {
       return new Step.Retry<>(
           MAX_ATTEMPTS,
@@ -425,7 +422,7 @@ public final class TransactionCoordinator implements AutoCloseable {
       return new Step.Complete<>(false);
     }
     return new Step.Write<>(
-        transactionStateMachine.rearm(handle, open, decider, time.nowMs()),
+        stateMachine.rearm(handle, open, decider, time.nowMs()),
         receipt -> {
           if (receipt.applied()) {
             effects.rearmed(handle, open.attributes(), decider);

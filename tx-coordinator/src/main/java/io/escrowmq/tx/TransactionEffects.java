@@ -13,19 +13,17 @@ import io.escrowmq.tx.requests.TxHandle;
  * the metrics, and notifies listeners.
  */
 record TransactionEffects(
-    TimeSource time, TransactionEventReporter events, GroupCheckSchedule groupCheckSchedule) {
+    TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule) {
 
   void held(TransactionStateMachine.Held held) {
     HoldAttributes attributes = held.open().attributes();
-    groupCheckSchedule.opened(
-        attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
+    schedule.opened(attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
     events.prepared();
     events.spans().held(held);
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {
-    groupCheckSchedule.decided(
-        attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
+    schedule.decided(attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
     events.decided(
         request.decision().orElseThrow(), Math.max(0, time.nowMs() - attributes.heldAtMs()));
     events.spans().decided(request, attributes);
@@ -45,7 +43,7 @@ record TransactionEffects(
 
   /** Resumes check-backs for a parked transaction. */
   void rearmed(TxHandle handle, HoldAttributes attributes, DecisionMaker decider) {
-    groupCheckSchedule.add(attributes.producerGroup(), handle, time.nowMs());
+    schedule.add(attributes.producerGroup(), handle, time.nowMs());
     events.rearmed(handle, decider);
   }
 

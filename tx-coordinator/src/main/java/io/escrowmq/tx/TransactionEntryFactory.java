@@ -89,17 +89,18 @@ record TransactionEntryFactory(Storage storage) {
     HoldStatus status = storage.escrow().status(txHandle.holdId());
     return switch (status.state()) {
       case HELD, UNKNOWN -> Optional.empty();
-      case RELEASED -> Optional.of(bare(txHandle, Decision.COMMIT, status));
+      case RELEASED -> Optional.of(withDecisionOnly(txHandle, Decision.COMMIT, status));
       case DISCARDED ->
           Optional.of(
-              bare(
+              withDecisionOnly(
                   txHandle,
                   new TransactionStateReader(storage).decisionOfDiscarded(txHandle),
                   status));
     };
   }
 
-  private static TransactionEntry bare(TxHandle txHandle, Decision decision, HoldStatus status) {
+  private static TransactionEntry withDecisionOnly(
+      TxHandle txHandle, Decision decision, HoldStatus status) {
     return new TransactionEntry(
         txHandle.toString(),
         state(decision),

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Answers queries about open and decided transactions. Nothing is kept in memory: undecided
+ * Answers queries about open and decided transactions. NotFound is kept in memory: undecided
  * transactions are read from the store's holds, and decided ones from the audit trail. Each page
  * scans a bounded number of both, so it may have fewer entries than requested, or none, without
  * being the last; only the absence of a cursor marks the end. The key of a query is either a unique
@@ -60,7 +60,7 @@ public final class TransactionQueryService {
   private static final Optional<TransactionListCursor> ENDED = Optional.empty();
   private static final int KEY_PAGE = 64;
   private static final int MAX_EVENTS = 200;
-  private static final int LONG_PAGE = 1024;
+  private static final int AUDIT_SCAN_PAGE = 1024;
 
   private final Storage storage;
   private final TimeSource time;
@@ -174,7 +174,7 @@ public final class TransactionQueryService {
         endedMs < 0 ? Optional.empty() : decisionOf(id, audit.byKeyAt(id, endedMs, MAX_EVENTS));
     Optional<Bytes> next = continuation;
     while (found.isEmpty() && next.isPresent()) {
-      AuditReader.Found page = audit.byKey(id, LONG_PAGE, next);
+      AuditReader.Found page = audit.byKey(id, AUDIT_SCAN_PAGE, next);
       found = decisionOf(id, page.records());
       next = page.continuation();
     }

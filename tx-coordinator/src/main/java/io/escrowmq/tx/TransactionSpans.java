@@ -32,7 +32,7 @@ final class TransactionSpans {
   /** The maximum number of messages of one transaction to which its spans refer. */
   private static final int MAX_MESSAGES = 8;
 
-  private static final int RECENT_HALF_LIMIT = 2_500;
+  private static final int RECENT_GENERATION_SIZE = 2_500;
 
   private final Storage storage;
   private final TimeSource time;
@@ -40,7 +40,7 @@ final class TransactionSpans {
 
   /** The traced messages by transaction. An empty list means that the transaction has none. */
   private final RecentHandleCache<List<TracedMessage>> recent =
-      new RecentHandleCache<>(RECENT_HALF_LIMIT);
+      new RecentHandleCache<>(RECENT_GENERATION_SIZE);
 
   private volatile SpanRecorder recorder = SpanRecorder.NONE;
 

@@ -24,5 +24,5 @@ sealed interface TransactionState {
   record Decided(Decision decision) implements TransactionState {}
 
   /** The transaction never existed, or is no longer retained. */
-  record Nothing() implements TransactionState {}
+  record NotFound() implements TransactionState {}
 }

@@ -38,9 +38,10 @@ import java.util.Optional;
  * held after its commit. For such a message, a row in {@link #DECIDED_TABLE} replaces the release
  * as the marker of the decision, and every batch about the message requires that row to be absent.
  *
- * @param ages the store's clock for the age of its data; if empty, only the wall clock is used
+ * @param retentionClock the store's clock for the age of its data; if empty, only the wall clock is
+ *     used
  */
-record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock> ages) {
+record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock> retentionClock) {
 
   /** The table of committed messages that wait for their delivery time, keyed by hold id. */
   static final String DECIDED_TABLE = "tx-decided";
@@ -121,7 +122,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   EndStep end(DecisionRequest request, TransactionState known, long nowMs) {
     Decision requested = request.decision().orElseThrow();
     return switch (known) {
-      case TransactionState.Nothing _ -> new EndStep.Reply(new Ended.NotFound());
+      case TransactionState.NotFound _ -> new EndStep.Reply(new Ended.NotFound());
       case TransactionState.Decided it ->
           it.decision() == requested
               ? new EndStep.Reply(new Ended.Decided(toProducerDecision(requested), true))
@@ -155,7 +156,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     if (resolved.limit() > 0 && attributes.attempts() >= resolved.limit()) {
       return giveUp(resolved, entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
     }
-    if (isOld(attributes.agesFromMs(), resolved.maxAge(), nowMs)) {
+    if (hasReachedMaxAge(attributes.agesFromMs(), resolved.maxAge(), nowMs)) {
       return giveUp(resolved, entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
     }
     return new CheckStep.SendCheckBack(attributes, handle, resolved);
@@ -171,9 +172,9 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
    * Whether the maximum age has passed by both the wall clock and the store's clock, because the
    * wall clock may be wrong.
    */
-  private boolean isOld(long fromMs, Duration maxAge, long nowMs) {
+  private boolean hasReachedMaxAge(long fromMs, Duration maxAge, long nowMs) {
     return nowMs - fromMs >= maxAge.toMillis()
-        && ages.map(clock -> fromMs <= clock.storedBefore(maxAge)).orElse(true);
+        && retentionClock.map(clock -> fromMs <= clock.storedBefore(maxAge)).orElse(true);
   }
 
   private CheckStep giveUp(
@@ -197,17 +198,12 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
 
   /** T10: records that a check-back was written to a connection. */
   WriteBatch afterCheckSent(
-      CheckStep.SendCheckBack sendCheckBack,
-      HoldAttributes asked,
-      Optional<Duration> after,
-      long nowMs) {
+      CheckStep.SendCheckBack due, HoldAttributes asked, Optional<Duration> after, long nowMs) {
     long delayMs =
         after
             .map(Duration::toMillis)
-            .orElseGet(() ->
-                sendCheckBack.rules().delayAfterMs(asked.attempts(), sendCheckBack.handle().b()));
-    return rescheduled(
-            sendCheckBack.handle().holdId(), asked, HoldKind.TRANSACTION, later(nowMs, delayMs))
+            .orElseGet(() -> due.rules().delayAfterMs(asked.attempts(), due.handle().b()));
+    return rescheduled(due.handle().holdId(), asked, HoldKind.TRANSACTION, later(nowMs, delayMs))
         .durability(Durability.WRITTEN)
         .build();
   }

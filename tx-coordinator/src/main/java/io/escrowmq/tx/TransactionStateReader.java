@@ -36,7 +36,7 @@ record TransactionStateReader(Storage storage) {
           return new TransactionState.Decided(decisionOfDiscarded(txHandle));
         }
         case UNKNOWN -> {
-          return new TransactionState.Nothing();
+          return new TransactionState.NotFound();
         }
         case HELD -> {
           // The hold was created between the two reads: read again.
@@ -50,7 +50,7 @@ record TransactionStateReader(Storage storage) {
   static TransactionState ofHeld(HoldEntry entry) {
     Optional<HoldAttributes> attributes = HoldAttributes.decode(entry.attributes());
     if (attributes.isEmpty()) {
-      return new TransactionState.Nothing();
+      return new TransactionState.NotFound();
     }
     return attributes.get().decided().isPresent()
         ? new TransactionState.Decided(Decision.COMMIT)

@@ -207,7 +207,7 @@ final class ExternalCheckChannelTest {
 
     @Override
     public void close() {
-      // Nothing is open.
+      // NotFound is open.
     }
   }
 }

@@ -82,7 +82,7 @@ final class BrokerComponents {
   final SendService sendService;
   final PullService pullService;
   final MembershipService membershipService;
-  final BrokerOffsetService brokerOffsetService;
+  final BrokerOffsetService offsetService;
   final Operations operations;
   final Engines engines;
   final DeviceSupport deviceSupport;
@@ -102,7 +102,7 @@ final class BrokerComponents {
   BrokerComponents(BrokerCore core) {
     this.core = core;
     BrokerSettings settings = core.settings();
-    TimeSource time = core.brokerRuntime().time();
+    TimeSource time = core.runtime().time();
     identity =
         new AtomicReference<>(
             new BrokerIdentity(
@@ -120,17 +120,17 @@ final class BrokerComponents {
             core.retentionClock());
     pullService = createPullService(readContext);
     membershipService = createMembershipService(readContext);
-    brokerOffsetService = createOffsetService(readContext);
-    rates = new CounterRates(core.brokerCounters(), time);
+    offsetService = createOffsetService(readContext);
+    rates = new CounterRates(core.counters(), time);
     LinkEngine links = links(readContext, sending);
     engines =
         new Engines(
             sagas(sending.admission()),
             streams(readContext, sending),
-            core.newTopicCleaner(links.guarding(core.unread())),
+            core.newTopicCleaner(links.withUncopiedMessages(core.unread())),
             links);
     operations = operations(readContext, sending);
-    periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
+    periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
   }
 
   private MembershipService createMembershipService(ReadContext readContext) {
@@ -152,25 +152,25 @@ final class BrokerComponents {
 
   private SendService.Dependencies sendDependencies() {
     MessageAdmission admission = admission(core.idGenerator());
-    AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
+    AckLatencyHistogram acknowledged = core.counters().flow.acknowledged();
     MessageWriter messageWriter =
-        new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
+        new MessageWriter(core.storage(), core.admissionControl(), acknowledged);
     DelayedMessageWriter delayed =
         new DelayedMessageWriter(
-            messageWriter, core.idGenerator(), core.delivery(), core.brokerCounters());
+            messageWriter, core.idGenerator(), core.delivery(), core.counters());
     RedeliveryService redeliveryService =
         new RedeliveryService(
-            core.brokerRuntime(),
+            core.runtime(),
             core.topicManager(),
             core.registry().table(),
             messageWriter,
             encoder(),
             delayed,
-            new SendBackDeduplicator(core.brokerRuntime().time()),
+            new SendBackDeduplicator(core.runtime().time()),
             DeliveryTimes.by(core.settings()),
-            core.brokerCounters());
+            core.counters());
     return new SendService.Dependencies(
-        core.brokerAdmissionControl(),
+        core.admissionControl(),
         core.topicManager(),
         core.registry().table(),
         messageWriter,
@@ -179,16 +179,15 @@ final class BrokerComponents {
         core.delivery(),
         delayed,
         new IdempotentMessageWriter(
-            admission, core.brokerRuntime(), messageWriter, delayed, core.brokerCounters()),
-        new SendDeduplicator(
-            core.storage(), core.brokerRuntime(), core.idGenerator(), core.brokerCounters()),
+            admission, core.runtime(), messageWriter, delayed, core.counters()),
+        new SendDeduplicator(core.storage(), core.runtime(), core.idGenerator(), core.counters()),
         new TransactionService(
-            core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
+            core.coordinator(), core.admissionControl(), core.checks(), acknowledged),
         redeliveryService,
         new ReplyForwarder(
-            core.registry().clients(), encoder(), core.brokerRuntime().time(), core.authority()),
+            core.registry().clients(), encoder(), core.runtime().time(), core.authority()),
         core.audit(),
-        core.brokerCounters());
+        core.counters());
   }
 
   private SendRequestEncoder encoder() {
@@ -198,19 +197,19 @@ final class BrokerComponents {
   private MessageAdmission admission(IdGenerator idGenerator) {
     return new MessageAdmission(
         core.settings(),
-        core.brokerAdmissionControl(),
+        core.admissionControl(),
         core.topicManager(),
         idGenerator,
         encoder(),
-        core.brokerRuntime().time());
+        core.runtime().time());
   }
 
   private ReadContext createReadContext(RedeliveryService redeliveryService) {
-    GroupRateLimiter groupRateLimiter = new GroupRateLimiter(core.brokerRuntime().time());
+    GroupRateLimiter groupRateLimiter = new GroupRateLimiter(core.runtime().time());
     return new ReadContext(
         core.storage(),
-        core.brokerRuntime(),
-        core.brokerAdmissionControl(),
+        core.runtime(),
+        core.admissionControl(),
         new ReadChecks(
             core.registry().table(),
             core.topicManager(),
@@ -219,7 +218,7 @@ final class BrokerComponents {
         new FilterCompiler(),
         core.offsets(),
         redeliveryService,
-        core.brokerCounters());
+        core.counters());
   }
 
   private StreamEngine streams(ReadContext readContext, SendService.Dependencies sending) {
@@ -251,16 +250,15 @@ final class BrokerComponents {
 
   private SagaEngine sagas(MessageAdmission admission) {
     SagaMessageEncoder sagaEncoder =
-        new SagaMessageEncoder(
-            core.topicManager(), encoder(), admission, core.brokerRuntime().time());
+        new SagaMessageEncoder(core.topicManager(), encoder(), admission, core.runtime().time());
     return new SagaEngine(
         new SagaEngine.Dependencies(
             core.storage(),
-            core.brokerRuntime(),
-            core.brokerAdmissionControl(),
+            core.runtime(),
+            core.admissionControl(),
             sagaEncoder,
             core.audit(),
-            core.brokerCounters()));
+            core.counters()));
   }
 
   private PullService createPullService(ReadContext readContext) {
@@ -285,13 +283,13 @@ final class BrokerComponents {
             core.registry(),
             core.topicManager(),
             core.offsets(),
-            brokerOffsetService,
+            offsetService,
             core.storage().escrow(),
             (group, moved) -> {
               sending.redelivery().sendBacks().forget(group);
               pullService.onOffsetsReset(group, moved);
             },
-            engines.streams()::requireOrdinaryGroup);
+            engines.streams()::requireNotStreamGroup);
     return new BrokerOperations(
         directory,
         new StoredValues(core.storage(), core.audit()),
@@ -311,10 +309,10 @@ final class BrokerComponents {
         core.deviceAdmin(),
         core.quotas(),
         core.audit(),
-        core.brokerCounters().flow,
+        core.counters().flow,
         core.unread(),
         this::isReady,
-        core.brokerRuntime().time().nowMs());
+        core.runtime().time().nowMs());
   }
 
   private boolean isReady() {
@@ -326,33 +324,33 @@ final class BrokerComponents {
     OperatorDecisions decisions =
         new OperatorDecisions(
             core.storage(),
-            core.brokerRuntime().time(),
+            core.runtime().time(),
             core.coordinator(),
             core.settings().transactions().fourEyes());
     CheckRulesAdmin rules =
-        new CheckRulesAdmin(
-            core.coordinator().rules(), core.brokerAdmissionControl(), core.audit());
+        new CheckRulesAdmin(core.coordinator().rules(), core.admissionControl(), core.audit());
     return new BrokerTransactionAdmin(
-        core.coordinator(), decisions, rules, core.brokerAdmissionControl());
+        core.coordinator(), decisions, rules, core.admissionControl());
   }
 
   void start() {
     engines.links().start();
-    BrokerRuntime brokerRuntime = core.brokerRuntime();
+    BrokerRuntime runtime = core.runtime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
-    Registration readers = engines.cleaner().start(engines.links().guarding(core.unread()));
-    AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
+    Registration readers =
+        engines.cleaner().start(engines.links().withUncopiedMessages(core.unread()));
+    AppendPoller poll = new AppendPoller(log, runtime, this::watchedQueues, this::appended);
     registrations.set(() -> {
       waiting.close();
       readers.close();
       poll.close();
     });
     if (!core.storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS)) {
-      brokerRuntime.workers().execute(poll);
+      runtime.workers().execute(poll);
     }
     core.delivery().start();
-    core.coordinator().recordSpansWith(brokerRuntime.spans());
+    core.coordinator().recordSpansWith(runtime.spans());
     core.coordinator().start();
     engines.sagas().start();
     BrokerSettings settings = core.settings();
@@ -398,13 +396,13 @@ final class BrokerComponents {
    * yet.
    */
   IntakeManager intakes(IdGenerator idGenerator) {
-    TimeSource time = core.brokerRuntime().time();
+    TimeSource time = core.runtime().time();
     IntakeRowConverter messages =
         new IntakeRowConverter(
             core.settings(), core.topicManager(), encoder(), admission(idGenerator));
     return new IntakeManager(
         new IntakeMover.Dependencies(
-            core.brokerAdmissionControl(), messages, core.delivery(), core.brokerCounters(), time));
+            core.admissionControl(), messages, core.delivery(), core.counters(), time));
   }
 
   Map<String, Long> statistics() {
@@ -420,7 +418,7 @@ final class BrokerComponents {
 
   private void stopServing() {
     engines.sagas().close();
-    core.brokerAdmissionControl().close();
+    core.admissionControl().close();
     engines.streams().close();
     engines.links().close();
     pullService.close();
@@ -429,10 +427,10 @@ final class BrokerComponents {
 
   boolean drain(Duration timeout) {
     stopServing();
-    TimeSource time = core.brokerRuntime().time();
+    TimeSource time = core.runtime().time();
     long deadline = time.nanos() + timeout.toNanos();
     CountDownLatch never = new CountDownLatch(1);
-    while (core.brokerAdmissionControl().busy() && time.nanos() < deadline) {
+    while (core.admissionControl().busy() && time.nanos() < deadline) {
       try {
         boolean _ = never.await(DRAIN_POLL_MS, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
@@ -440,7 +438,7 @@ final class BrokerComponents {
         return false;
       }
     }
-    return !core.brokerAdmissionControl().busy();
+    return !core.admissionControl().busy();
   }
 
   /** Returns true if this call closed the broker, or false if the broker was already closed. */
@@ -464,7 +462,7 @@ final class BrokerComponents {
   private void sample() {
     rates.sample();
     core.quotas().manager().sample();
-    core.brokerCounters().flow.sample();
+    core.counters().flow.sample();
   }
 
   private void expire() {

@@ -47,12 +47,12 @@ import java.util.function.Consumer;
 /** The components that the broker's features share. */
 record BrokerCore(
     BrokerSettings settings,
-    BrokerRuntime brokerRuntime,
+    BrokerRuntime runtime,
     IdGenerator idGenerator,
     BlockStorage storage,
     StoredAuditLog audit,
-    BrokerAdmissionControl brokerAdmissionControl,
-    BrokerCounters brokerCounters,
+    BrokerAdmissionControl admissionControl,
+    BrokerCounters counters,
     TopicManager topicManager,
     MembershipService.Registry registry,
     OffsetTable offsets,
@@ -86,12 +86,12 @@ record BrokerCore(
     MembershipService.Registry registry =
         registry(settings, table, runtime, idGenerator, authority, topicManager);
     DelayedDelivery delivery = new DelayedDelivery(storage, runtime, counters);
-    DelayRescheduler correction =
+    DelayRescheduler rescheduler =
         new DelayRescheduler(storage, runtime, delivery, DeliveryTimes.by(settings), table);
     ExternalCheckChannel checks =
         new ExternalCheckChannel(rules.external().get(), registry.producers(), time);
     Consumer<TransactionEvent> events =
-        it -> onTransactionEvent(it, counters, delivery, correction);
+        it -> onTransactionEvent(it, counters, delivery, rescheduler);
     TransactionCoordinator coordinator =
         TransactionCoordinator.open(storage, time, random, rules.policy(), checks, events);
     checks.decideWith(coordinator::end);
@@ -115,7 +115,7 @@ record BrokerCore(
         coordinator,
         checks,
         authority,
-        clock(runtime, coordinator, correction),
+        clock(runtime, coordinator, rescheduler),
         retentionClock,
         deviceAdmin,
         new UnreadMessageTracker(
@@ -136,15 +136,15 @@ record BrokerCore(
   private static MembershipService.Registry registry(
       BrokerSettings settings,
       GroupTable table,
-      BrokerRuntime brokerRuntime,
+      BrokerRuntime runtime,
       IdGenerator idGenerator,
       Authority authority,
       TopicManager topicManager) {
-    TimeSource time = brokerRuntime.time();
+    TimeSource time = runtime.time();
     return new MembershipService.Registry(
         table,
         new ClientRegistry(time, settings.timings().memberTimeout()),
-        new ConsumerGroups(table::notifies, brokerRuntime),
+        new ConsumerGroups(table::notifies, runtime),
         new ProducerGroups(
             time,
             idGenerator,
@@ -158,37 +158,35 @@ record BrokerCore(
       TransactionEvent event,
       BrokerCounters counters,
       DelayedDelivery delivery,
-      DelayRescheduler correction) {
+      DelayRescheduler rescheduler) {
     switch (event) {
       case TransactionEvent.Decided it -> counters.decisionTimes.add(it.openMs());
       case TransactionEvent.Scheduled it -> {
         delivery.onHoldWritten(it.id(), it.visibleAtMs());
-        correction.onCommitted(it.id());
+        rescheduler.onCommitted(it.id());
       }
     }
   }
 
   private static ClockMonitor clock(
-      BrokerRuntime brokerRuntime,
-      TransactionCoordinator coordinator,
-      DelayRescheduler correction) {
+      BrokerRuntime runtime, TransactionCoordinator coordinator, DelayRescheduler rescheduler) {
     return new ClockMonitor(
-        brokerRuntime,
+        runtime,
         step -> {
           coordinator.onClockSetBack(step);
-          correction.correct(step);
+          rescheduler.correct(step);
         });
   }
 
   /** Adds the statistics that do not depend on the consume path. */
   void addTo(Map<String, Long> statistics) {
-    brokerCounters.addTo(statistics);
-    brokerCounters.flow.acknowledged().addTo(statistics);
-    brokerCounters.decisionTimes.addTo(statistics);
+    counters.addTo(statistics);
+    counters.flow.acknowledged().addTo(statistics);
+    counters.decisionTimes.addTo(statistics);
     rewinds.addTo(statistics);
 
     authority.userTable().addTo(statistics);
-    statistics.put("in-flight-bytes", brokerAdmissionControl.inFlightBytes());
+    statistics.put("in-flight-bytes", admissionControl.inFlightBytes());
     statistics.put("topics", (long) topicManager.count());
     statistics.put("consumer-groups", (long) registry.table().count());
     statistics.put("clients", registry.clients().count());
@@ -199,7 +197,7 @@ record BrokerCore(
       statistics.putAll(coordinator.statistics());
     } catch (StorageException e) {
       // The store's health check reports the cause, and the other statistics are still useful.
-      brokerCounters.backgroundErrors.increment();
+      counters.backgroundErrors.increment();
     }
   }
 
@@ -221,7 +219,7 @@ record BrokerCore(
             readers,
             settings.retention().store(),
             unread.sizes()),
-        brokerRuntime.time());
+        runtime.time());
   }
 
   /** Deletes data whose retention has expired. Blocks. */

@@ -130,13 +130,9 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   /** Starts a broker with the caller's threads and timers. For tests. */
   public static MessageBroker start(
-      BrokerSettings settings,
-      Storage storage,
-      BrokerRuntime brokerRuntime,
-      AutoCloseable threads) {
+      BrokerSettings settings, Storage storage, BrokerRuntime runtime, AutoCloseable threads) {
     BrokerCore core =
-        BrokerCore.load(
-            settings, new BlockStorage(storage), brokerRuntime, RandomBytesSource.system());
+        BrokerCore.load(settings, new BlockStorage(storage), runtime, RandomBytesSource.system());
     core.rewinds().load(settings.name());
     BrokerComponents components = new BrokerComponents(core);
     components.start();
@@ -178,7 +174,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * condition, so it must be fast.
    */
   public void serveWhile(BooleanSupplier condition) {
-    components.core.brokerAdmissionControl().serveWhile(condition);
+    components.core.admissionControl().serveWhile(condition);
   }
 
   /**
@@ -198,7 +194,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   public void addIntake(String name, ForeignIntake table, IntakeTopicAllowlist topics) {
     intakeManager.add(
         name,
-        new RelayedIntake(components.core.storage(), table, components.core.brokerRuntime().time()),
+        new RelayedIntake(components.core.storage(), table, components.core.runtime().time()),
         topics);
   }
 
@@ -257,7 +253,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   @Override
   public OffsetServices offsets() {
-    return components.brokerOffsetService;
+    return components.offsetService;
   }
 
   @Override

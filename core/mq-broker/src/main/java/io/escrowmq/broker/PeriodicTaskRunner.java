@@ -12,12 +12,12 @@ final class PeriodicTaskRunner implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
 
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final BrokerCounters counters;
   private volatile boolean closed;
 
-  PeriodicTaskRunner(BrokerRuntime brokerRuntime, BrokerCounters counters) {
-    this.brokerRuntime = brokerRuntime;
+  PeriodicTaskRunner(BrokerRuntime runtime, BrokerCounters counters) {
+    this.runtime = runtime;
     this.counters = counters;
   }
 
@@ -42,7 +42,7 @@ final class PeriodicTaskRunner implements AutoCloseable {
 
   private void scheduleNext(
       long periodMs, String description, Runnable task, AtomicBoolean failing) {
-    brokerRuntime.blockingAfter(
+    runtime.blockingAfter(
         periodMs,
         () -> {
           if (closed) {

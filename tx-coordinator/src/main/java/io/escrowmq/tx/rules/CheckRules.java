@@ -126,12 +126,12 @@ public record CheckRules(
     double factor = Math.pow(backoffPercent / PERCENT, Math.max(0, attempts - 1));
     long capMs = Math.max(interval.toMillis(), maxInterval.toMillis());
     double delayMs = Math.min((double) capMs, (double) interval.toMillis() * factor);
-    double share = jitterPercent / PERCENT * unit(seed + attempts);
+    double share = jitterPercent / PERCENT * pseudorandomUnit(seed + attempts);
     return Math.max(1, Math.round(delayMs * (1 + share)));
   }
 
   /** Returns a pseudorandom number from -1 to 1 (the finalizer of SplitMix64). */
-  private static double unit(long seed) {
+  private static double pseudorandomUnit(long seed) {
     long z = seed * 0x9E3779B97F4A7C15L;
     z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
     z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;

@@ -59,7 +59,7 @@ public final class BlockStorage extends DelegatingStorage {
    * a queue from its beginning even if the group asks to start at the end. Blocks and the archive
    * do not count, because the group could otherwise receive years of messages.
    */
-  public boolean isYoung(QueueId queue) {
+  public boolean hasFirstMessageLocally(QueueId queue) {
     return engine.log().bounds(queue).min() == 0 && archive().localStartOffset(queue) == 0;
   }
 

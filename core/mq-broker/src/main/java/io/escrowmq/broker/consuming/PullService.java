@@ -236,7 +236,7 @@ public final class PullService implements ConsumeServices {
   private void checkGroup(PullRequest request) {
     String group = request.consumerGroup();
     readContext.checks().requireConsumable(group, request.queue().topic());
-    readContext.checks().requireMovableOffsets(group, request.queue().topic());
+    readContext.checks().requireNotStreamInput(group, request.queue().topic());
     GroupConfig config = registry.table().stored(group);
     if (config == null) {
       return;

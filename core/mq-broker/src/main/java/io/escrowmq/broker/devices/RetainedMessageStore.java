@@ -166,7 +166,7 @@ final class RetainedMessageStore implements RetainedMessages {
 
   private synchronized void putCompleted(RetainedPathIndex.PathEntry entry, boolean applied) {
     entry.putsInFlight--;
-    if (!applied || (entry.unsure && entry.putsInFlight == 0)) {
+    if (!applied || (entry.needsVerification && entry.putsInFlight == 0)) {
       verifyLater(entry);
     }
   }
@@ -203,8 +203,8 @@ final class RetainedMessageStore implements RetainedMessages {
 
   /** Asks the store whether the path exists, after writes that failed or whose order is unknown. */
   private synchronized void verifyLater(RetainedPathIndex.PathEntry entry) {
-    entry.unsure = entry.putsInFlight > 0;
-    if (entry.unsure || entry.removed) {
+    entry.needsVerification = entry.putsInFlight > 0;
+    if (entry.needsVerification || entry.removed) {
       return;
     }
     int puts = entry.puts;

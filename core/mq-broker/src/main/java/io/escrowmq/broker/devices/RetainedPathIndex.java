@@ -42,7 +42,7 @@ final class RetainedPathIndex {
     int puts;
 
     /** Whether the path must be looked up in the store once no put is in flight. */
-    boolean unsure;
+    boolean needsVerification;
 
     boolean removed;
 

@@ -306,8 +306,8 @@ final class FilterParser {
     return switch (first.kind()) {
       case NAME -> property(first);
       case TEXT -> new Text(first.text());
-      case WHOLE -> OperandChecks.parseInteger(first);
-      case REAL -> OperandChecks.parseDecimal(first);
+      case INTEGER_LITERAL -> OperandChecks.parseInteger(first);
+      case DECIMAL_LITERAL -> OperandChecks.parseDecimal(first);
       case WORD, END -> literalOrParenthesized(first.word());
     };
   }

@@ -15,8 +15,8 @@ record FilterToken(Kind kind, String text, int position) {
     WORD,
     NAME,
     TEXT,
-    WHOLE,
-    REAL,
+    INTEGER_LITERAL,
+    DECIMAL_LITERAL,
     END
   }
 

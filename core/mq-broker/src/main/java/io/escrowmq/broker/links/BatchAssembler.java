@@ -79,7 +79,7 @@ final class BatchAssembler {
       List<Message> records = new ArrayList<>();
       Message last = null;
       for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {
-        if (LinkFilters.crosses(record, backlog.filter(), peer.site()) && !add(record, records)) {
+        if (LinkFilters.isCopied(record, backlog.filter(), peer.site()) && !add(record, records)) {
           break;
         }
         long expected = last == null ? start : last.queueOffset() + RecordBatch.messageCount(last);

@@ -27,17 +27,17 @@ record ForkVerifier(LinkDependencies dependencies) {
 
   /**
    * Runs at the source. Of the unacknowledged messages below the fork offset, returns the last one
-   * that passes {@code crosses}, the test for the messages that the link copies.
+   * that passes {@code isCopied}, the test for the messages that the link copies.
    */
   Optional<ForkMessage> lastUnacknowledged(
-      SourceDescription.SourceQueue queue, Predicate<Message> crosses) {
+      SourceDescription.SourceQueue queue, Predicate<Message> isCopied) {
     long first = Math.max(queue.startOffset(), queue.bounds().min());
     for (long end = queue.forkOffset(); end > first; end -= PAGE_MESSAGES) {
       if (queue.forkOffset() - end > MAX_SCANNED_OFFSETS) {
         return Optional.of(ForkMessage.UNKNOWN);
       }
       Optional<ForkMessage> found =
-          lastBetween(queue.id(), Math.max(first, end - PAGE_MESSAGES), end, crosses);
+          lastBetween(queue.id(), Math.max(first, end - PAGE_MESSAGES), end, isCopied);
       if (found.isPresent()) {
         return found;
       }
@@ -46,14 +46,14 @@ record ForkVerifier(LinkDependencies dependencies) {
   }
 
   private Optional<ForkMessage> lastBetween(
-      QueueId queue, long from, long end, Predicate<Message> crosses) {
+      QueueId queue, long from, long end, Predicate<Message> isCopied) {
     ForkMessage last = null;
     for (long next = from; next < end; ) {
       try (MessageBatch page = dependencies.log().read(queue, next, PAGE)) {
         next = end;
         for (Message message : page.messages()) {
           next = message.queueOffset() + 1;
-          if (next <= end && crosses.test(message)) {
+          if (next <= end && isCopied.test(message)) {
             last = ForkMessage.of(message);
           }
         }

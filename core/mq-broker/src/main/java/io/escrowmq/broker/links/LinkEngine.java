@@ -173,7 +173,7 @@ public final class LinkEngine {
   /**
    * Wraps the readers, so that retention also keeps the messages that links have not copied yet.
    */
-  public QueueReaders guarding(QueueReaders readers) {
+  public QueueReaders withUncopiedMessages(QueueReaders readers) {
     return new LinkRetentionGuard(readers, source.outbound());
   }
 

@@ -26,7 +26,7 @@ public final class LinkFilters {
   }
 
   /** Whether a source copies the record to the site. */
-  static boolean crosses(Message record, MessageFilter filter, String site) {
+  static boolean isCopied(Message record, MessageFilter filter, String site) {
     return filter.matches(record)
         && !LinkProperties.wouldLoop(record.propertiesText(), site)
         && !isFromSaga(record);

@@ -74,7 +74,7 @@ record LinkSource(
         String topic = queue.id().topic();
         MessageFilter filter = filterOf(topic, request.filters().getOrDefault(topic, ""));
         new ForkVerifier(dependencies)
-            .lastUnacknowledged(queue, it -> LinkFilters.crosses(it, filter, peer.site()))
+            .lastUnacknowledged(queue, it -> LinkFilters.isCopied(it, filter, peer.site()))
             .ifPresent(it -> forkMessages.put(queue.id(), it));
       }
     }

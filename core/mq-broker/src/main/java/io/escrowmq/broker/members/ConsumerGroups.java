@@ -64,12 +64,12 @@ public final class ConsumerGroups {
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
-  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime brokerRuntime) {
+  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime runtime) {
     this.notifies = notifies;
-    this.handover = new QueueHandovers(brokerRuntime);
-    this.time = brokerRuntime.time();
+    this.handover = new QueueHandovers(runtime);
+    this.time = runtime.time();
     this.modes = new ConsumeModeTracker(time);
-    this.rebalanceNotifier = new RebalanceNotifier(brokerRuntime, new GroupNotifier());
+    this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
   }
 
   /** Returns the component that coordinates the handover of queues between members. */

@@ -79,12 +79,12 @@ public final class QueueHandovers implements QueueHandover {
     }
   }
 
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final Map<String, Group> groups = new HashMap<>();
   private boolean closed;
 
-  public QueueHandovers(BrokerRuntime brokerRuntime) {
-    this.brokerRuntime = brokerRuntime;
+  public QueueHandovers(BrokerRuntime runtime) {
+    this.runtime = runtime;
   }
 
   /** Called when a client in clustering mode joins the group. */
@@ -92,7 +92,7 @@ public final class QueueHandovers implements QueueHandover {
     synchronized (groups) {
       Group known = groups.computeIfAbsent(group, _ -> new Group());
       if (known.members.putIfAbsent(clientId, false) == null) {
-        known.changed(brokerRuntime.time().nanos());
+        known.changed(runtime.time().nanos());
       }
     }
   }
@@ -104,7 +104,7 @@ public final class QueueHandovers implements QueueHandover {
       Group known = groups.get(group);
       if (known != null && known.members.remove(clientId) != null) {
         known.owners.values().removeIf(owner -> owner.clientId().equals(clientId));
-        known.changed(brokerRuntime.time().nanos());
+        known.changed(runtime.time().nanos());
         ready = known.ready();
         if (known.members.isEmpty()) {
           groups.remove(group);
@@ -173,7 +173,7 @@ public final class QueueHandovers implements QueueHandover {
       if (closed || known == null || !known.members.containsKey(clientId)) {
         return CompletableFuture.completedStage(null);
       }
-      leftNanos = known.changedAtNanos + HANDOVER_TIMEOUT.toNanos() - brokerRuntime.time().nanos();
+      leftNanos = known.changedAtNanos + HANDOVER_TIMEOUT.toNanos() - runtime.time().nanos();
       if (leftNanos <= 0 || !known.mustWait(clientId, queue)) {
         known.owners.put(queue, new Owner(clientId, false));
         return CompletableFuture.completedStage(null);
@@ -182,7 +182,7 @@ public final class QueueHandovers implements QueueHandover {
     }
     long leftMs = Math.ceilDiv(leftNanos, TimeUnit.MILLISECONDS.toNanos(1));
     Registration timer =
-        brokerRuntime.scheduler().after(leftMs, () -> onTimeout(consumerGroup, offsetQuery));
+        runtime.scheduler().after(leftMs, () -> onTimeout(consumerGroup, offsetQuery));
     return offsetQuery.answer().whenComplete((_, _) -> timer.close());
   }
 

@@ -26,7 +26,7 @@ public final class RebalanceNotifier {
   /** The maximum delay of a notification while members keep joining or leaving. */
   public static final Duration MAX_NOTIFICATION_DELAY = Duration.ofSeconds(3);
 
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final MemberNotifier notifier;
   private final Map<String, Change> changes = new HashMap<>();
 
@@ -76,8 +76,8 @@ public final class RebalanceNotifier {
     }
   }
 
-  RebalanceNotifier(BrokerRuntime brokerRuntime, MemberNotifier notifier) {
-    this.brokerRuntime = brokerRuntime;
+  RebalanceNotifier(BrokerRuntime runtime, MemberNotifier notifier) {
+    this.runtime = runtime;
     this.notifier = notifier;
   }
 
@@ -88,7 +88,7 @@ public final class RebalanceNotifier {
    *     a first change
    */
   void changed(String group, ClientEndpoint member, boolean alone) {
-    long now = brokerRuntime.time().nanos();
+    long now = runtime.time().nanos();
     boolean quiet;
     synchronized (changes) {
       Change change = changes.get(group);
@@ -110,7 +110,7 @@ public final class RebalanceNotifier {
 
   private void checkGroup(String group, long afterNanos) {
     long afterMs = Math.ceilDiv(afterNanos, TimeUnit.MILLISECONDS.toNanos(1));
-    brokerRuntime.scheduler().after(afterMs, () -> checkGroup(group));
+    runtime.scheduler().after(afterMs, () -> checkGroup(group));
   }
 
   private void checkGroup(String group) {
@@ -120,7 +120,7 @@ public final class RebalanceNotifier {
       if (known == null) {
         return;
       }
-      long now = brokerRuntime.time().nanos();
+      long now = runtime.time().nanos();
       leftNanos = known.leftNanos(now);
       if (leftNanos <= 0) {
         if (!known.notificationPending) {

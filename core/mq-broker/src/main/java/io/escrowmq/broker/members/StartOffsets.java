@@ -30,12 +30,12 @@ public record StartOffsets(
         || TopicNames.isRetry(topic.name())) {
       return;
     }
-    checks.requireMovableOffsets(consumer.group(), topic.name());
+    checks.requireNotStreamInput(consumer.group(), topic.name());
     boolean stored = false;
     for (int queue = 0; queue < topic.readQueues(); queue++) {
       QueueId id = new QueueId(topic.name(), queue);
       QueueBounds bounds = storage.log().bounds(id);
-      if (!storage.isYoung(id) && offsets.find(consumer.group(), id).isEmpty()) {
+      if (!storage.hasFirstMessageLocally(id) && offsets.find(consumer.group(), id).isEmpty()) {
         offsets.commitAsync(consumer.group(), id, rewindGuard.startOffset(id, bounds.max()));
         stored = true;
       }

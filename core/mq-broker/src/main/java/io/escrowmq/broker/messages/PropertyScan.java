@@ -17,8 +17,8 @@ public final class PropertyScan {
    */
   static final String POP_CHECKPOINT = "POP_CK";
 
-  private static final int HALF = 1;
-  private static final int SHARDED = 2;
+  private static final int HALF_MESSAGE = 1;
+  private static final int HAS_ORDERING_KEY = 2;
   private static final int FORWARDED = 4;
   private static final char NAME_END = '\u0001';
   private static final char VALUE_END = '\u0002';
@@ -35,7 +35,7 @@ public final class PropertyScan {
   @Nullable String traceOn;
   @Nullable String popCheckpoint;
 
-  /** A bit set of {@link #HALF}, {@link #SHARDED} and {@link #FORWARDED}. */
+  /** A bit set of {@link #HALF_MESSAGE}, {@link #HAS_ORDERING_KEY} and {@link #FORWARDED}. */
   private int flags;
 
   public PropertyScan(String text) {
@@ -72,7 +72,7 @@ public final class PropertyScan {
     if (foreign
         && scan.isTransactional()
         && MessageProperties.find(text, MessageProperties.REAL_TOPIC).isPresent()) {
-      scan.flags = scan.flags & ~HALF | FORWARDED;
+      scan.flags = scan.flags & ~HALF_MESSAGE | FORWARDED;
     }
     return scan;
   }
@@ -90,11 +90,11 @@ public final class PropertyScan {
   }
 
   public boolean isTransactional() {
-    return (flags & HALF) != 0;
+    return (flags & HALF_MESSAGE) != 0;
   }
 
   public boolean hasOrderingKey() {
-    return (flags & SHARDED) != 0;
+    return (flags & HAS_ORDERING_KEY) != 0;
   }
 
   private void pick(String text, int at, int nameEnd, int end) {
@@ -132,14 +132,14 @@ public final class PropertyScan {
       case MessageProperties.DELAY_MS -> delayMs = value;
       case MessageProperties.DELIVER_AT_MS -> deliverAtMs = value;
       case MessageProperties.TRANSACTION ->
-          flags = Boolean.parseBoolean(value) ? flags | HALF : flags & ~HALF;
+          flags = Boolean.parseBoolean(value) ? flags | HALF_MESSAGE : flags & ~HALF_MESSAGE;
       case MessageProperties.PRODUCER_GROUP -> producerGroup = value;
       case MessageProperties.CHECK_IMMUNITY_SECONDS -> immunitySeconds = value;
       case MessageProperties.CLUSTER -> cluster = value;
       case MessageProperties.REGION -> region = value;
       case MessageProperties.TRACE_ON -> traceOn = value;
       case POP_CHECKPOINT -> popCheckpoint = value;
-      case PropertyNames.ORDERING_KEY -> flags |= SHARDED;
+      case PropertyNames.ORDERING_KEY -> flags |= HAS_ORDERING_KEY;
       default -> {
         // An application property.
       }

@@ -38,14 +38,14 @@ public record BrokerOffsetService(
       if (stored.isPresent() || !zeroIfYoung) {
         return stored;
       }
-      return storage.isYoung(queue) ? OptionalLong.of(0) : OptionalLong.empty();
+      return storage.hasFirstMessageLocally(queue) ? OptionalLong.of(0) : OptionalLong.empty();
     });
   }
 
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
     check(topics, consumerGroup, queue, offset);
-    checks.requireMovableOffsets(consumerGroup, queue.topic());
+    checks.requireNotStreamInput(consumerGroup, queue.topic());
     BrokerExceptions.run(() -> {
       requireQueue(consumerGroup, queue);
       if (!rewindGuard.mayCommit(consumerGroup, queue, offset)) {

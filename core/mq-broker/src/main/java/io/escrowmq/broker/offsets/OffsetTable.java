@@ -53,7 +53,7 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final BrokerCounters counters;
   private final long flushAfterMs;
   private final StoredAuditLog audit;
@@ -71,13 +71,13 @@ public final class OffsetTable implements AutoCloseable {
 
   public OffsetTable(
       Storage storage,
-      BrokerRuntime brokerRuntime,
+      BrokerRuntime runtime,
       BrokerCounters counters,
       long flushAfterMs,
       StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
-    this.brokerRuntime = brokerRuntime;
+    this.runtime = runtime;
     this.counters = counters;
     this.flushAfterMs = flushAfterMs;
   }
@@ -288,7 +288,7 @@ public final class OffsetTable implements AutoCloseable {
   private void scheduleFlush(long delayMs) {
     if (!flushPlanned) {
       flushPlanned = true;
-      brokerRuntime.blockingAfter(delayMs, this::flushPlanned);
+      runtime.blockingAfter(delayMs, this::flushPlanned);
     }
   }
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param escrow holds the messages that wait for a retry
  * @param resetListener called with the group and its new offsets after an operator's reset
- * @param requireOrdinary rejects a group whose offsets operators may not change
+ * @param requireNotStream rejects a group whose offsets operators may not change
  */
 public record BrokerGroupDirectory(
     MembershipService.Registry registry,
@@ -50,7 +50,7 @@ public record BrokerGroupDirectory(
     OffsetServices queues,
     Escrow escrow,
     BiConsumer<String, Map<QueueId, Long>> resetListener,
-    java.util.function.Consumer<String> requireOrdinary)
+    java.util.function.Consumer<String> requireNotStream)
     implements GroupDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerGroupDirectory.class);
@@ -81,7 +81,7 @@ public record BrokerGroupDirectory(
   @Override
   public void delete(String consumerGroup, boolean withOffsets) {
     requireNoLink(consumerGroup);
-    requireOrdinary.accept(consumerGroup);
+    requireNotStream.accept(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
       registry.table().remove(consumerGroup);
       topics.delete(TopicNames.retryOf(consumerGroup));
@@ -168,7 +168,7 @@ public record BrokerGroupDirectory(
 
     @Override
     public void move(String consumerGroup, Map<QueueId, Long> target) {
-      requireOrdinary.accept(consumerGroup);
+      requireNotStream.accept(consumerGroup);
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);

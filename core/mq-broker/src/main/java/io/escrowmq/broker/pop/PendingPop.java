@@ -21,7 +21,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
   final Kind kind;
 
   /** The topic's event count at the time the request was parked. */
-  volatile long parkedAt;
+  volatile long eventsWhenParked;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));
 
@@ -31,7 +31,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     /** Returns messages without leasing them. */
     PEEK,
     /** Reports only whether messages are available. */
-    NOTICE
+    CHECK_AVAILABLE
   }
 
   /** The results collected in the current pass over the queues. */
@@ -46,11 +46,11 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
       this.lease = lease;
     }
 
-    void add(QueuePopResult queuePopResult) {
-      messages.addAll(queuePopResult.messages());
-      sources.addAll(queuePopResult.sources());
-      remaining += queuePopResult.remaining();
-      unfinished |= queuePopResult.unfinished();
+    void add(QueuePopResult result) {
+      messages.addAll(result.messages());
+      sources.addAll(result.sources());
+      remaining += result.remaining();
+      unfinished |= result.unfinished();
     }
   }
 

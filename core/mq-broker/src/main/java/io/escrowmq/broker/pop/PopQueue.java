@@ -92,33 +92,29 @@ final class PopQueue {
       this.writer = writer;
     }
 
-    QueuePopResult pop(QueuePopRequest queuePopRequest) {
-      PopQueueState state = loaded(queuePopRequest.fromEnd());
+    QueuePopResult pop(QueuePopRequest request) {
+      PopQueueState state = loaded(request.fromEnd());
       long now = readContext.steadyMs();
-      ordered |= queuePopRequest.ordered();
-      counts.requiresDurability |= queuePopRequest.ordered();
-      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+      ordered |= request.ordered();
+      counts.requiresDurability |= request.ordered();
+      if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      PopPlan plan = reader.plan(state, queuePopRequest, now);
+      PopPlan plan = reader.plan(state, request, now);
       apply(state, plan);
       // Dead letters used up the request's capacity, so plan again. This terminates because each
       // iteration leaves fewer messages that can become dead letters.
       while (plan.messages.isEmpty() && !plan.deadLetters.isEmpty() && hasRoom()) {
         plan.close();
-        plan = reader.plan(state, queuePopRequest, now);
+        plan = reader.plan(state, request, now);
         apply(state, plan);
       }
       if (!plan.attempts.isEmpty()) {
-        String attempt = queuePopRequest.ordered() ? queuePopRequest.attemptId() : "";
-        long endsAtMs = now + queuePopRequest.visibleAtMs() - queuePopRequest.lease().popTimeMs();
+        String attempt = request.ordered() ? request.attemptId() : "";
+        long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();
         state.lease(
             new MessageLease(
-                queuePopRequest.lease(),
-                queuePopRequest.visibleAtMs(),
-                endsAtMs,
-                attempt,
-                plan.attempts));
+                request.lease(), request.visibleAtMs(), endsAtMs, attempt, plan.attempts));
         counts.popped += plan.messages.size();
         counts.poppedBytes += plan.messages.stream().mapToLong(Message::size).sum();
         counts.redelivered += plan.redeliveries;
@@ -127,31 +123,29 @@ final class PopQueue {
     }
 
     /** Returns the messages that a pop would deliver, without leasing them. */
-    QueuePopResult peek(QueuePopRequest queuePopRequest) {
-      PopQueueState state = loaded(queuePopRequest.fromEnd());
+    QueuePopResult peek(QueuePopRequest request) {
+      PopQueueState state = loaded(request.fromEnd());
       long now = readContext.steadyMs();
-      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+      if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      return toResult(state, reader.plan(state, queuePopRequest, now), now);
+      return toResult(state, reader.plan(state, request, now), now);
     }
 
     /**
      * Checks whether a pop would find messages, in which case the result's remaining count is
      * greater than 0.
      */
-    QueuePopResult checkAvailable(QueuePopRequest queuePopRequest) {
-      PopQueueState state = loaded(queuePopRequest.fromEnd());
+    QueuePopResult checkAvailable(QueuePopRequest request) {
+      PopQueueState state = loaded(request.fromEnd());
       long now = readContext.steadyMs();
-      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+      if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
       long remaining = state.dueCount(now);
       if (remaining == 0) {
         remaining =
-            queuePopRequest.filter().matchesAll()
-                ? countUnread(state)
-                : countMatching(state, queuePopRequest, now);
+            request.filter().matchesAll() ? countUnread(state) : countMatching(state, request, now);
       }
       return new QueuePopResult(List.of(), List.of(), remaining, false);
     }
@@ -165,8 +159,8 @@ final class PopQueue {
      * Counts matching messages without advancing the cursor. An unfinished scan counts as one
      * match, so that the consumer pops, which advances the cursor.
      */
-    private long countMatching(PopQueueState state, QueuePopRequest queuePopRequest, long now) {
-      PopPlan plan = reader.plan(state, queuePopRequest, now);
+    private long countMatching(PopQueueState state, QueuePopRequest request, long now) {
+      PopPlan plan = reader.plan(state, request, now);
       try {
         return plan.messages.size() + (plan.unfinished ? 1L : 0L);
       } finally {
@@ -272,7 +266,7 @@ final class PopQueue {
       }
       Delivery.Outcome outcome = state.checkLease(delivery.offset(), idOf(delivery));
       if (outcome == Delivery.Outcome.DONE && state.isInFlight(delivery.offset())) {
-        apply(state, reader.givenUp(state, delivery.offset()));
+        apply(state, reader.deadLetterOnRequest(state, delivery.offset()));
         wakeWaiters |= ordered && !state.blocks("", readContext.steadyMs());
       }
       return outcome;
@@ -386,7 +380,9 @@ final class PopQueue {
 
     private long startOffset(boolean fromEnd) {
       QueueBounds bounds = readContext.log().bounds(queue);
-      return fromEnd && !readContext.storage().isYoung(queue) ? bounds.max() : bounds.min();
+      return fromEnd && !readContext.storage().hasFirstMessageLocally(queue)
+          ? bounds.max()
+          : bounds.min();
     }
 
     @Override

@@ -104,14 +104,14 @@ final class PopQueueState {
    */
   List<RedeliveryCandidate> inOrder(long nowMs, int max) {
     List<RedeliveryCandidate> next = new ArrayList<>();
-    long lastOut = lastLeasedOffset(nowMs);
+    long lastLeased = lastLeasedOffset(nowMs);
     for (Map.Entry<Long, MessageLease> entry : byOffset.entrySet()) {
-      if (next.size() >= max && entry.getKey() > lastOut) {
+      if (next.size() >= max && entry.getKey() > lastLeased) {
         break;
       }
       int attempt = attemptOf(entry.getKey(), entry.getValue());
-      boolean over = entry.getValue().isExpired(nowMs);
-      next.add(new RedeliveryCandidate(entry.getKey(), over ? attempt + 1 : attempt));
+      boolean expired = entry.getValue().isExpired(nowMs);
+      next.add(new RedeliveryCandidate(entry.getKey(), expired ? attempt + 1 : attempt));
     }
     return next;
   }

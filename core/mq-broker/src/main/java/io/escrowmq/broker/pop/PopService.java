@@ -127,7 +127,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
-    return guarded(() -> {
+    return translated(() -> {
       readContext.checks().throttle().admit(request.consumerGroup(), readContext.checks().groups());
       return start(request, Kind.POP);
     });
@@ -135,13 +135,13 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<PopAnswer> peek(PopRequest request) {
-    return guarded(() -> start(request, Kind.PEEK));
+    return translated(() -> start(request, Kind.PEEK));
   }
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    return guarded(() ->
-        start(request, Kind.NOTICE)
+    return translated(() ->
+        start(request, Kind.CHECK_AVAILABLE)
             .thenApply(answer -> {
               answer.close();
               return answer.status() == Status.FOUND;
@@ -172,7 +172,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       String consumerGroup,
       List<Delivery> deliveries,
       BiFunction<PopQueue.Round, List<Delivery>, List<Delivery.Outcome>> operation) {
-    return guarded(() -> {
+    return translated(() -> {
       Map<QueueId, List<Delivery>> byQueue = new LinkedHashMap<>();
       for (Delivery delivery : deliveries) {
         if (isKnownQueue(consumerGroup, delivery)) {
@@ -204,7 +204,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
   @Override
   public CompletionStage<Changed> changeInvisible(
       String consumerGroup, Delivery delivery, long invisibleMs) {
-    return guarded(() -> {
+    return translated(() -> {
       if (invisibleMs < 0) {
         throw invalid(
             "the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
@@ -236,7 +236,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<Delivery.Outcome> giveUp(String consumerGroup, Delivery delivery) {
-    return guarded(() ->
+    return translated(() ->
         isKnownQueue(consumerGroup, delivery)
             ? queues.of(consumerGroup, delivery.queue()).submit(round -> round.giveUp(delivery))
             : CompletableFuture.completedFuture(Delivery.Outcome.UNKNOWN));
@@ -294,7 +294,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       } else {
         // Only this queue has new messages, unless further events occurred since the request was
         // parked.
-        new QueueScan(pop, pop.parkedAt + 1, 1, _ -> queue).next();
+        new QueueScan(pop, pop.eventsWhenParked + 1, 1, _ -> queue).next();
       }
     } catch (RuntimeException e) {
       pop.failed(e);
@@ -347,7 +347,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
     void next() {
       int room = maxMessages() - progress.messages.size();
-      boolean enough = pop.kind == Kind.NOTICE && progress.remaining > 0;
+      boolean enough = pop.kind == Kind.CHECK_AVAILABLE && progress.remaining > 0;
       PopQueue queue = room <= 0 || enough ? null : nextQueue();
       if (queue == null) {
         finish(pop, this);
@@ -368,7 +368,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
               switch (pop.kind) {
                 case POP -> round.pop(queuePopRequest);
                 case PEEK -> round.peek(queuePopRequest);
-                case NOTICE -> round.checkAvailable(queuePopRequest);
+                case CHECK_AVAILABLE -> round.checkAvailable(queuePopRequest);
               })
           .whenComplete(this::onQueueResult);
     }
@@ -395,10 +395,10 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       return Math.min(pop.request.maxMessages(), limit);
     }
 
-    private void onQueueResult(QueuePopResult queuePopResult, @Nullable Throwable failure) {
+    private void onQueueResult(QueuePopResult result, @Nullable Throwable failure) {
       try {
         if (failure == null) {
-          progress.add(queuePopResult);
+          progress.add(result);
           next();
         } else if (progress.messages.isEmpty()) {
           pop.failed(failure);
@@ -414,7 +414,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   private void finish(PendingPop pop, QueueScan queueScan) {
     Progress progress = queueScan.progress;
-    boolean found = pop.kind == Kind.NOTICE ? progress.remaining > 0 : !progress.messages.isEmpty();
+    boolean found =
+        pop.kind == Kind.CHECK_AVAILABLE ? progress.remaining > 0 : !progress.messages.isEmpty();
     if (found) {
       if (pop.kind == Kind.POP) {
         DeliverySpans.record(
@@ -432,8 +433,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
     } else {
       switch (waiters.park(pop, queueScan.seenEvents)) {
-        case WAITS -> {}
-        case NEWS ->
+        case PARKED -> {}
+        case RESCAN ->
             readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
         case FULL -> pop.end(Status.TOO_MANY_WAITING);
       }
@@ -448,7 +449,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
     return new PopLease(readContext.time().nowMs(), invisibleMs, generation);
   }
 
-  private static <T> CompletionStage<T> guarded(Supplier<CompletionStage<T>> call) {
+  private static <T> CompletionStage<T> translated(Supplier<CompletionStage<T>> call) {
     return BrokerExceptions.translateStage(() -> BrokerExceptions.unwrapped(call.get()));
   }
 

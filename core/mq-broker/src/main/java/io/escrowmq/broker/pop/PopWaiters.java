@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; never blocks.
  */
 final class PopWaiters {
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final int maxWaiting;
   private final BiConsumer<PendingPop, Integer> resume;
 
@@ -40,9 +40,9 @@ final class PopWaiters {
 
   /** The result of an attempt to park a request. */
   enum ParkResult {
-    WAITS,
+    PARKED,
     /** An event occurred after the queues were read, so they must be read again. */
-    NEWS,
+    RESCAN,
     /** Too many requests are waiting, or the broker is closing. */
     FULL
   }
@@ -51,8 +51,8 @@ final class PopWaiters {
    * @param resume continues a request, in one queue or in any ({@link PopRequest#ANY_QUEUE}); may
    *     block
    */
-  PopWaiters(BrokerRuntime brokerRuntime, int maxWaiting, BiConsumer<PendingPop, Integer> resume) {
-    this.brokerRuntime = brokerRuntime;
+  PopWaiters(BrokerRuntime runtime, int maxWaiting, BiConsumer<PendingPop, Integer> resume) {
+    this.runtime = runtime;
     this.maxWaiting = maxWaiting;
     this.resume = resume;
   }
@@ -78,20 +78,20 @@ final class PopWaiters {
     synchronized (topicWaiters) {
       if (topicWaiters.events != seenEvents) {
         count.decrementAndGet();
-        return ParkResult.NEWS;
+        return ParkResult.RESCAN;
       }
-      pop.parkedAt = seenEvents;
+      pop.eventsWhenParked = seenEvents;
       pop.park();
       topicWaiters
           .groups
           .computeIfAbsent(request.consumerGroup(), _ -> new ArrayDeque<>())
           .add(pop);
     }
-    pop.scheduleTimeout(brokerRuntime, () -> onTimeout(pop));
+    pop.scheduleTimeout(runtime, () -> onTimeout(pop));
     if (closed) {
       onTimeout(pop);
     }
-    return ParkResult.WAITS;
+    return ParkResult.PARKED;
   }
 
   void appended(QueueId queue) {
@@ -145,7 +145,7 @@ final class PopWaiters {
   }
 
   private void resumeAsync(PendingPop pop, int queue) {
-    brokerRuntime.workers().execute(() -> resume.accept(pop, queue));
+    runtime.workers().execute(() -> resume.accept(pop, queue));
   }
 
   private void onTimeout(PendingPop pop) {

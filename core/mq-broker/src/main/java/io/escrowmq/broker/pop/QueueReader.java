@@ -40,23 +40,20 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
   private static final long MAX_DEAD_LETTER_BYTES = 4 * 1024 * 1024;
 
   /** Plans the redeliveries first, then new messages. The plan must be closed if it is not used. */
-  PopPlan plan(PopQueueState state, QueuePopRequest queuePopRequest, long nowMs) {
+  PopPlan plan(PopQueueState state, QueuePopRequest request, long nowMs) {
     PopPlan plan = new PopPlan(state.cursor());
     boolean completed = false;
     try {
       List<RedeliveryCandidate> candidates =
-          queuePopRequest.ordered()
-              ? state.inOrder(nowMs, queuePopRequest.max())
-              : state.due(nowMs, queuePopRequest.max());
-      readRedeliveries(plan, candidates, readContext.maxRetries(group), queuePopRequest.ordered());
-      int room =
-          Math.min(queuePopRequest.max() - plan.messages.size(), MAX_IN_FLIGHT - state.size());
+          request.ordered() ? state.inOrder(nowMs, request.max()) : state.due(nowMs, request.max());
+      readRedeliveries(plan, candidates, readContext.maxRetries(group), request.ordered());
+      int room = Math.min(request.max() - plan.messages.size(), MAX_IN_FLIGHT - state.size());
       // A retried ordered request receives the same messages as before, and no additional ones.
-      boolean repeats = queuePopRequest.ordered() && state.hasUnexpiredLease(nowMs);
+      boolean repeats = request.ordered() && state.hasUnexpiredLease(nowMs);
       // A new message must also not overtake a pending redelivery that has not been examined yet.
-      boolean overtakes = queuePopRequest.ordered() && candidates.size() < state.size();
+      boolean overtakes = request.ordered() && candidates.size() < state.size();
       if (room > 0 && !plan.stopped && !repeats && !overtakes) {
-        readNew(plan, queuePopRequest.filter(), room);
+        readNew(plan, request.filter(), room);
         plan.unfinished = plan.messages.isEmpty() && plan.cursor < plan.end;
       } else {
         plan.end = Math.max(plan.cursor, readContext.log().bounds(queue).max());
@@ -90,7 +87,7 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
    * Plans the dead letter for an in-flight message that its consumer has asked to dead-letter
    * without further retries.
    */
-  PopPlan givenUp(PopQueueState state, long offset) {
+  PopPlan deadLetterOnRequest(PopQueueState state, long offset) {
     int attempt = state.attemptOf(offset);
     PopPlan plan = new PopPlan(state.cursor());
     try {

@@ -33,7 +33,7 @@ public record ReadContext(
     admissionControl.checkOpen();
     checks.ensure(group);
     checks.requireConsumable(group, topic);
-    checks.requireMovableOffsets(group, topic);
+    checks.requireNotStreamInput(group, topic);
     return checks.readable(topic).readQueues();
   }
 

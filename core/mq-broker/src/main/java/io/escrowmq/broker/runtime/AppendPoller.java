@@ -19,7 +19,7 @@ public final class AppendPoller implements Runnable, AutoCloseable {
   private static final long POLL_INTERVAL_MS = 20;
 
   private final MessageLog log;
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final Supplier<Set<QueueId>> watchedQueues;
   private final Consumer<QueueId> listener;
   private final Map<QueueId, Long> ends = new HashMap<>();
@@ -27,11 +27,11 @@ public final class AppendPoller implements Runnable, AutoCloseable {
 
   public AppendPoller(
       MessageLog log,
-      BrokerRuntime brokerRuntime,
+      BrokerRuntime runtime,
       Supplier<Set<QueueId>> watchedQueues,
       Consumer<QueueId> listener) {
     this.log = log;
-    this.brokerRuntime = brokerRuntime;
+    this.runtime = runtime;
     this.watchedQueues = watchedQueues;
     this.listener = listener;
   }
@@ -46,7 +46,7 @@ public final class AppendPoller implements Runnable, AutoCloseable {
     } catch (RuntimeException e) {
       BrokerExceptions.logRetry(LOG, "polling for new messages", e);
     } finally {
-      brokerRuntime.blockingAfter(POLL_INTERVAL_MS, this);
+      runtime.blockingAfter(POLL_INTERVAL_MS, this);
     }
   }
 

@@ -43,7 +43,7 @@ public final class ClockMonitor implements AutoCloseable {
 
   private static final Bytes STARTED = Bytes.utf8("started");
 
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final Consumer<ClockStep> listener;
   private final long beganNanos;
   private long wallMs;
@@ -52,12 +52,12 @@ public final class ClockMonitor implements AutoCloseable {
   private long stableSinceMs;
   private volatile boolean closed;
 
-  public ClockMonitor(BrokerRuntime brokerRuntime, Consumer<ClockStep> listener) {
-    this.brokerRuntime = brokerRuntime;
+  public ClockMonitor(BrokerRuntime runtime, Consumer<ClockStep> listener) {
+    this.runtime = runtime;
     this.listener = listener;
-    this.beganNanos = brokerRuntime.time().nanos();
+    this.beganNanos = runtime.time().nanos();
     this.nanos = beganNanos;
-    this.wallMs = brokerRuntime.time().nowMs();
+    this.wallMs = runtime.time().nowMs();
     this.distrustedUntilNanos = beganNanos;
     this.stableSinceMs = wallMs;
   }
@@ -67,14 +67,14 @@ public final class ClockMonitor implements AutoCloseable {
    * from then on.
    */
   public void start(Storage storage) {
-    brokerRuntime.workers().execute(() -> compareWith(storage));
+    runtime.workers().execute(() -> compareWith(storage));
     scheduleCheck();
   }
 
   /** Returns false while messages may appear old only because the clock is wrong. */
   public synchronized boolean isTrusted() {
     checkClock();
-    return brokerRuntime.time().nanos() - distrustedUntilNanos >= 0;
+    return runtime.time().nanos() - distrustedUntilNanos >= 0;
   }
 
   /**
@@ -93,7 +93,7 @@ public final class ClockMonitor implements AutoCloseable {
   }
 
   private void scheduleCheck() {
-    brokerRuntime
+    runtime
         .scheduler()
         .after(
             POLL_INTERVAL_MS,
@@ -106,8 +106,8 @@ public final class ClockMonitor implements AutoCloseable {
   }
 
   private synchronized void checkClock() {
-    long nowNanos = brokerRuntime.time().nanos();
-    long nowMs = brokerRuntime.time().nowMs();
+    long nowNanos = runtime.time().nanos();
+    long nowMs = runtime.time().nowMs();
     long passedMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
     long backMs = wallMs + passedMs - nowMs;
     long atMs = nowMs - passedMs;
@@ -131,7 +131,7 @@ public final class ClockMonitor implements AutoCloseable {
   }
 
   private void compareWith(Storage storage) {
-    long nowMs = brokerRuntime.time().nowMs();
+    long nowMs = runtime.time().nowMs();
     Bytes value = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(nowMs).array());
     long storeMs;
     try {
@@ -151,6 +151,6 @@ public final class ClockMonitor implements AutoCloseable {
     LOG.warn(
         "the clock was set back by {} s: delayed messages and timers are rescheduled",
         TimeUnit.MILLISECONDS.toSeconds(step.backMs()));
-    brokerRuntime.workers().execute(() -> listener.accept(step));
+    runtime.workers().execute(() -> listener.accept(step));
   }
 }

@@ -51,21 +51,21 @@ public final class TrafficMeters implements Flow {
     count(new MeterKey(Kind.PULLED, topic, group), messages, bytes);
   }
 
-  public void givenBack(String topic, String group, long bytes) {
+  public void sentBack(String topic, String group, long bytes) {
     count(new MeterKey(Kind.GIVEN_BACK, topic, group), 1, bytes);
   }
 
   private void count(MeterKey meterKey, long messages, long bytes) {
     TrafficMeter meter = meters.get(meterKey);
     if (meter == null) {
-      meter = begin(meterKey);
+      meter = createMeter(meterKey);
     }
     if (meter != null) {
       meter.add(messages, bytes);
     }
   }
 
-  private @Nullable TrafficMeter begin(MeterKey meterKey) {
+  private @Nullable TrafficMeter createMeter(MeterKey meterKey) {
     return meters.size() >= MAX_METERS
         ? null
         : meters.computeIfAbsent(meterKey, _ -> new TrafficMeter(time.nanos()));

@@ -45,12 +45,11 @@ public abstract class WaitingRequest<A> {
   }
 
   /** Schedules the action for the deadline, unless an action is already scheduled. */
-  public final void scheduleTimeout(BrokerRuntime brokerRuntime, Runnable onTimeout) {
+  public final void scheduleTimeout(BrokerRuntime runtime, Runnable onTimeout) {
     if (!timerScheduled) {
       timerScheduled = true;
-      long remainingNanos = Math.max(0, remainingNanos(brokerRuntime.time()));
-      timer =
-          brokerRuntime.scheduler().after(Math.ceilDiv(remainingNanos, NANOS_PER_MS), onTimeout);
+      long remainingNanos = Math.max(0, remainingNanos(runtime.time()));
+      timer = runtime.scheduler().after(Math.ceilDiv(remainingNanos, NANOS_PER_MS), onTimeout);
     }
   }
 

@@ -63,15 +63,15 @@ final class SagaBatch implements PayloadStore {
 
   /** A saga, and its current list entry in the store. A new saga has no entry. */
   private static final class LoadedSaga {
-    private final SagaInstance sagaInstance;
+    private final SagaInstance saga;
     private final @Nullable SagaStatus status;
     private final Bytes listKey;
     private boolean changed;
 
-    LoadedSaga(SagaInstance sagaInstance, boolean isNew) {
-      this.sagaInstance = sagaInstance;
-      this.status = isNew ? null : sagaInstance.status();
-      this.listKey = isNew ? Bytes.EMPTY : SagaTables.listKey(sagaInstance);
+    LoadedSaga(SagaInstance saga, boolean isNew) {
+      this.saga = saga;
+      this.status = isNew ? null : saga.status();
+      this.listKey = isNew ? Bytes.EMPTY : SagaTables.listKey(saga);
     }
   }
 
@@ -89,9 +89,9 @@ final class SagaBatch implements PayloadStore {
   /** Returns the saga as modified by the batch's transitions so far. */
   Optional<SagaInstance> saga(String id) {
     if (!sagas.containsKey(id)) {
-      cache.take(id).ifPresent(sagaInstance -> sagas.put(id, new LoadedSaga(sagaInstance, false)));
+      cache.take(id).ifPresent(saga -> sagas.put(id, new LoadedSaga(saga, false)));
     }
-    return Optional.ofNullable(sagas.get(id)).map(it -> it.sagaInstance);
+    return Optional.ofNullable(sagas.get(id)).map(it -> it.saga);
   }
 
   @Override
@@ -99,14 +99,13 @@ final class SagaBatch implements PayloadStore {
     return Optional.ofNullable(payloads.get(key)).or(() -> cache.find(key));
   }
 
-  SagaStateMachine stateMachine(SagaInstance sagaInstance) {
-    return new SagaStateMachine(sagaInstance, this, time);
+  SagaStateMachine stateMachine(SagaInstance saga) {
+    return new SagaStateMachine(saga, this, time);
   }
 
   void add(SagaStateMachine.Effects effects) {
-    SagaInstance sagaInstance = effects.saga();
-    sagas.computeIfAbsent(sagaInstance.id(), _ -> new LoadedSaga(sagaInstance, true)).changed |=
-        effects.changed();
+    SagaInstance saga = effects.saga();
+    sagas.computeIfAbsent(saga.id(), _ -> new LoadedSaga(saga, true)).changed |= effects.changed();
     effects
         .payloads()
         .forEach((key, json) -> {
@@ -127,12 +126,10 @@ final class SagaBatch implements PayloadStore {
           () -> metrics.nextTimerMs = Math.min(metrics.nextTimerMs, effects.timerAtMs()));
       add(
           new Mutation.Put(
-              SagaTables.TIMERS,
-              SagaTables.timerKey(effects.timerAtMs(), sagaInstance.id()),
-              Bytes.EMPTY));
+              SagaTables.TIMERS, SagaTables.timerKey(effects.timerAtMs(), saga.id()), Bytes.EMPTY));
     }
-    bytes += sagaInstance.maxRowBytes();
-    effects.conflicts().forEach(conflict -> conflict(sagaInstance.entry(), conflict));
+    bytes += saga.maxRowBytes();
+    effects.conflicts().forEach(conflict -> conflict(saga.entry(), conflict));
     afterCommit.add(() -> metrics.stepFailures.add(effects.failures()));
   }
 
@@ -202,12 +199,12 @@ final class SagaBatch implements PayloadStore {
   }
 
   private void put(LoadedSaga loadedSaga) {
-    SagaInstance sagaInstance = loadedSaga.sagaInstance;
-    Mutation.Put row = SagaTables.put(sagaInstance);
+    SagaInstance saga = loadedSaga.saga;
+    Mutation.Put row = SagaTables.put(saga);
     add(row);
-    afterCommit.add(() -> cache.written(sagaInstance, row.value().size()));
+    afterCommit.add(() -> cache.written(saga, row.value().size()));
     SagaStatus before = loadedSaga.status;
-    SagaStatus status = sagaInstance.status();
+    SagaStatus status = saga.status();
     if (before == status) {
       return;
     }
@@ -215,8 +212,8 @@ final class SagaBatch implements PayloadStore {
       add(new Mutation.Delete(SagaTables.LIST, loadedSaga.listKey));
       counts.merge(before, -1L, Long::sum);
     }
-    add(new Mutation.Put(SagaTables.LIST, SagaTables.listKey(sagaInstance), Bytes.EMPTY));
+    add(new Mutation.Put(SagaTables.LIST, SagaTables.listKey(saga), Bytes.EMPTY));
     counts.merge(status, 1L, Long::sum);
-    afterCommit.add(() -> metrics.onStatusChanged(sagaInstance, before == null));
+    afterCommit.add(() -> metrics.onStatusChanged(saga, before == null));
   }
 }

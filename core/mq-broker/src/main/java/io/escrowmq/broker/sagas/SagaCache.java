@@ -21,7 +21,7 @@ final class SagaCache implements PayloadStore {
   private static final int MAX_SAGA_BYTES = 4_096;
 
   private final SagaTables tables;
-  private final SequencedMap<String, SagaInstance> sagaInstances = new LinkedHashMap<>();
+  private final SequencedMap<String, SagaInstance> sagas = new LinkedHashMap<>();
   private final SequencedMap<String, String> payloads = new LinkedHashMap<>();
 
   SagaCache(SagaTables tables) {
@@ -33,7 +33,7 @@ final class SagaCache implements PayloadStore {
    * the change is written.
    */
   Optional<SagaInstance> take(String id) {
-    return Optional.ofNullable(sagaInstances.remove(id)).or(() -> tables.saga(id));
+    return Optional.ofNullable(sagas.remove(id)).or(() -> tables.saga(id));
   }
 
   @Override
@@ -41,9 +41,9 @@ final class SagaCache implements PayloadStore {
     return Optional.ofNullable(payloads.get(key)).or(() -> tables.find(key));
   }
 
-  void written(SagaInstance sagaInstance, int sizeBytes) {
-    if (sagaInstance.status().isOpen() && sizeBytes <= MAX_SAGA_BYTES) {
-      keep(sagaInstances, sagaInstance.id(), sagaInstance, MAX_SAGAS);
+  void written(SagaInstance saga, int sizeBytes) {
+    if (saga.status().isOpen() && sizeBytes <= MAX_SAGA_BYTES) {
+      keep(sagas, saga.id(), saga, MAX_SAGAS);
     }
   }
 
@@ -62,7 +62,7 @@ final class SagaCache implements PayloadStore {
   }
 
   void clear() {
-    sagaInstances.clear();
+    sagas.clear();
     payloads.clear();
   }
 }

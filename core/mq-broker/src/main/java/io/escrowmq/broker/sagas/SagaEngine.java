@@ -346,8 +346,7 @@ public final class SagaEngine implements AutoCloseable {
       batch.add(new Mutation.Delete(SagaTables.TIMERS, timer.key()));
       batch
           .saga(timer.id())
-          .ifPresent(sagaInstance ->
-              batch.add(batch.stateMachine(sagaInstance).tick(clock.servingSinceMs())));
+          .ifPresent(saga -> batch.add(batch.stateMachine(saga).tick(clock.servingSinceMs())));
       fired = true;
     }
     if (timers.size() < MAX_ROWS_PER_SCAN) {

@@ -34,7 +34,7 @@ record SagaEventProcessor(
             Map.of(),
             Map.of("fromOffset", from, "toOffset", to)));
     batch.afterCommit(() -> {
-      metrics.setAside.add(to - from);
+      metrics.skippedEvents.add(to - from);
       LOG.error(
           "retention has deleted {} saga starts or step replies before they were read."
               + " Commands that lack a reply will be sent again, but the deleted starts are lost",
@@ -43,14 +43,14 @@ record SagaEventProcessor(
   }
 
   void process(Message message) {
-    SagaInputMessage sagaInputMessage;
+    SagaInputMessage input;
     try {
-      sagaInputMessage = SagaMessageParser.read(message.body(), message.systemFlag());
+      input = SagaMessageParser.read(message.body(), message.systemFlag());
     } catch (IllegalArgumentException e) {
       skipEvent(message, String.valueOf(e.getMessage()));
       return;
     }
-    switch (sagaInputMessage) {
+    switch (input) {
       case SagaInputMessage.Start start -> begin(message, start);
       case SagaInputMessage.Answer answer ->
           batch
@@ -62,12 +62,12 @@ record SagaEventProcessor(
     }
   }
 
-  private void reply(SagaInstance sagaInstance, SagaInputMessage.Answer answer) {
+  private void reply(SagaInstance saga, SagaInputMessage.Answer answer) {
     if (answer.token().action() != StepAction.COMPOSE) {
       metrics.sharedSteps.replied(
-          sagaInstance.stepName(answer.token().step()), answer.options(), batch.time.timerMs());
+          saga.stepName(answer.token().step()), answer.options(), batch.time.timerMs());
     }
-    batch.add(batch.stateMachine(sagaInstance).answer(answer));
+    batch.add(batch.stateMachine(saga).answer(answer));
   }
 
   private void begin(Message message, SagaInputMessage.Start start) {
@@ -89,8 +89,8 @@ record SagaEventProcessor(
   private void skipEvent(Message message, String reason) {
     long offset = message.queueOffset();
     batch.afterCommit(() -> {
-      metrics.setAside.increment();
-      long count = metrics.setAside.sum();
+      metrics.skippedEvents.increment();
+      long count = metrics.skippedEvents.sum();
       if (count <= MAX_LOGGED_EVENTS
           || Long.bitCount(count) == 1) { // a flood of such messages must not fill the log
         LOG.warn(

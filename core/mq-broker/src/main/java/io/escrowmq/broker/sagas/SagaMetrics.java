@@ -20,7 +20,7 @@ final class SagaMetrics {
 
   final LongAdder stepFailures = new LongAdder();
   final LongAdder conflicts = new LongAdder();
-  final LongAdder setAside = new LongAdder();
+  final LongAdder skippedEvents = new LongAdder();
   final SharedStepDetector sharedSteps = new SharedStepDetector();
   final SagaEndWaiters endWaiters = new SagaEndWaiters();
   volatile SagaTables.Progress progress = SagaTables.Progress.NONE;
@@ -39,23 +39,23 @@ final class SagaMetrics {
   private final AtomicLong runningFromMs = new AtomicLong();
 
   /** Called when a saga has been stored with a new status. */
-  void onStatusChanged(SagaInstance sagaInstance, boolean isNew) {
+  void onStatusChanged(SagaInstance saga, boolean isNew) {
     if (isNew) {
       started.increment();
     }
-    if (!sagaInstance.status().isOpen()) {
-      endWaiters.ended(sagaInstance.id());
+    if (!saga.status().isOpen()) {
+      endWaiters.ended(saga.id());
     }
-    switch (sagaInstance.status()) {
+    switch (saga.status()) {
       case COMPLETE -> completed.increment();
       case UNDONE -> undone.increment();
       case PARKED ->
           LOG.warn(
               "saga {} is parked: a step has had no successful reply for 72 hours. '{}'"
                   + " shows which step",
-              sagaInstance.id(),
-              OwnCommand.in("./mq saga show " + sagaInstance.id()));
-      case RUNNING -> runningFromMs.accumulateAndGet(sagaInstance.listedAtMs(), Math::min);
+              saga.id(),
+              OwnCommand.in("./mq saga show " + saga.id()));
+      case RUNNING -> runningFromMs.accumulateAndGet(saga.listedAtMs(), Math::min);
       case FAILING, TURNING_BACK -> {}
     }
   }
@@ -72,7 +72,7 @@ final class SagaMetrics {
     statistics.put("sagas-undone-total", undone.sum());
     statistics.put("sagas-step-failures-total", stepFailures.sum());
     statistics.put("sagas-conflicts-total", conflicts.sum());
-    statistics.put("sagas-events-set-aside-total", setAside.sum());
+    statistics.put("sagas-events-set-aside-total", skippedEvents.sum());
   }
 
   /** Adds the age and backlog statistics. Reads the store if it has sagas. */

@@ -64,9 +64,8 @@ record SagaTables(Tables tables) implements PayloadStore {
     return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SagaRowCodec.read(row.value().toArray()));
   }
 
-  static Mutation.Put put(SagaInstance sagaInstance) {
-    return new Mutation.Put(
-        SAGAS, Bytes.utf8(sagaInstance.id()), Bytes.wrap(SagaRowCodec.write(sagaInstance)));
+  static Mutation.Put put(SagaInstance saga) {
+    return new Mutation.Put(SAGAS, Bytes.utf8(saga.id()), Bytes.wrap(SagaRowCodec.write(saga)));
   }
 
   @Override
@@ -128,8 +127,8 @@ record SagaTables(Tables tables) implements PayloadStore {
             + id);
   }
 
-  static Bytes listKey(SagaInstance sagaInstance) {
-    return listKey(sagaInstance.status(), sagaInstance.listedAtMs(), sagaInstance.id());
+  static Bytes listKey(SagaInstance saga) {
+    return listKey(saga.status(), saga.listedAtMs(), saga.id());
   }
 
   List<TimedEntry> listed(SagaStatus status, Optional<Bytes> after, int limit) {

@@ -41,7 +41,7 @@ public final class DelayRescheduler {
   private static final long RETRY_MS = 5_000;
 
   private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final DelayedDelivery delivery;
   private final DeliveryTimes times;
   private final GroupTable groups;
@@ -49,12 +49,12 @@ public final class DelayRescheduler {
 
   public DelayRescheduler(
       Storage storage,
-      BrokerRuntime brokerRuntime,
+      BrokerRuntime runtime,
       DelayedDelivery delivery,
       DeliveryTimes times,
       GroupTable groups) {
     this.storage = storage;
-    this.brokerRuntime = brokerRuntime;
+    this.runtime = runtime;
     this.delivery = delivery;
     this.times = times;
     this.groups = groups;
@@ -63,7 +63,7 @@ public final class DelayRescheduler {
   /** Corrects all pending delayed messages, in order of delivery time. */
   public void correct(ClockStep step) {
     last = step;
-    correctFrom(step, DelayedDelivery.cursorAfter(brokerRuntime.time().nowMs()), false);
+    correctFrom(step, DelayedDelivery.cursorAfter(runtime.time().nowMs()), false);
   }
 
   private void correctFrom(ClockStep step, HoldEntry from, boolean logged) {
@@ -83,7 +83,7 @@ public final class DelayRescheduler {
             e.getMessage());
       }
       HoldEntry reached = after;
-      brokerRuntime.blockingAfter(RETRY_MS, () -> correctFrom(step, reached, true));
+      runtime.blockingAfter(RETRY_MS, () -> correctFrom(step, reached, true));
     }
   }
 
@@ -94,7 +94,7 @@ public final class DelayRescheduler {
   public void onCommitted(HoldId id) {
     ClockStep step = last;
     if (step != null) {
-      brokerRuntime
+      runtime
           .workers()
           .execute(() -> {
             try {
@@ -154,7 +154,7 @@ public final class DelayRescheduler {
     }
     return delayMs.isEmpty()
         ? 0
-        : step.earlierMs(entry.wakeAtMs() - delayMs.getAsLong(), brokerRuntime.time().nowMs());
+        : step.earlierMs(entry.wakeAtMs() - delayMs.getAsLong(), runtime.time().nowMs());
   }
 
   private OptionalLong delayOf(Message message) {

@@ -50,7 +50,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private record Due(long atMs, HoldId id) {}
 
   private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final BrokerCounters counters;
 
   private final Object lock = new Object();
@@ -64,16 +64,16 @@ public final class DelayedDelivery implements AutoCloseable {
   private long timerAtMs = Long.MAX_VALUE;
   private Registration timer = NO_TIMER;
 
-  public DelayedDelivery(Storage storage, BrokerRuntime brokerRuntime, BrokerCounters counters) {
+  public DelayedDelivery(Storage storage, BrokerRuntime runtime, BrokerCounters counters) {
     this.storage = storage;
-    this.brokerRuntime = brokerRuntime;
+    this.runtime = runtime;
     this.counters = counters;
   }
 
   /** Starts by releasing the messages that are already due. */
   public void start() {
     synchronized (lock) {
-      armAt(brokerRuntime.time().nowMs());
+      armAt(runtime.time().nowMs());
     }
   }
 
@@ -106,14 +106,14 @@ public final class DelayedDelivery implements AutoCloseable {
       return;
     }
     // Cap the sleep, because the clock may be set back in the meantime.
-    long delayMs = Math.clamp(atMs - brokerRuntime.time().nowMs(), 0, HORIZON_MS / 2);
+    long delayMs = Math.clamp(atMs - runtime.time().nowMs(), 0, HORIZON_MS / 2);
     timerAtMs = atMs;
     startTimer(delayMs);
   }
 
   private void startTimer(long delayMs) {
     timer.close();
-    timer = brokerRuntime.scheduler().after(delayMs, this::wake);
+    timer = runtime.scheduler().after(delayMs, this::wake);
   }
 
   private void wake() {
@@ -123,7 +123,7 @@ public final class DelayedDelivery implements AutoCloseable {
       }
       running = true;
     }
-    brokerRuntime.workers().execute(this::run);
+    runtime.workers().execute(this::run);
   }
 
   private void run() {
@@ -141,7 +141,7 @@ public final class DelayedDelivery implements AutoCloseable {
 
   private void deliverAllDue() {
     while (true) {
-      long nowMs = brokerRuntime.time().nowMs();
+      long nowMs = runtime.time().nowMs();
       load(nowMs);
       List<Due> due = take(nowMs);
       if (due.isEmpty()) {
@@ -162,7 +162,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private void scheduleNextRun(boolean failed) {
     synchronized (lock) {
       running = false;
-      long nowMs = brokerRuntime.time().nowMs();
+      long nowMs = runtime.time().nowMs();
       if (failed) {
         backOffMs = Math.clamp(backOffMs * 2, FIRST_BACK_OFF_MS, MAX_BACK_OFF_MS);
         if (!closed) {

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record IdempotentMessageWriter(
     MessageAdmission admission,
-    BrokerRuntime brokerRuntime,
+    BrokerRuntime runtime,
     MessageWriter messageWriter,
     DelayedMessageWriter delayed,
     BrokerCounters counters) {
@@ -62,7 +62,7 @@ public record IdempotentMessageWriter(
     // same id.
     CompletionStage<SentOnce> storing =
         hasDelay
-            ? hold(id, message, Math.max(brokerRuntime.time().nowMs(), admitted.deliverAtMs()))
+            ? hold(id, message, Math.max(runtime.time().nowMs(), admitted.deliverAtMs()))
             : append(id, message);
     return storing.thenApply(sent -> counted(message, sent));
   }
@@ -119,7 +119,7 @@ public record IdempotentMessageWriter(
                   .map(it -> compareContents(it, resent, SendReceipts.of(it)))
                   .orElseGet(SentOnce.Deleted::new);
         },
-        brokerRuntime.workers());
+        runtime.workers());
   }
 
   /**

@@ -56,7 +56,7 @@ public final class MessageAdmission {
           "\uFFFD");
 
   private final BrokerSettings settings;
-  private final BrokerAdmissionControl brokerAdmissionControl;
+  private final BrokerAdmissionControl admissionControl;
   private final TopicManager topicManager;
   private final IdGenerator idGenerator;
   private final SendRequestEncoder encoder;
@@ -66,13 +66,13 @@ public final class MessageAdmission {
 
   public MessageAdmission(
       BrokerSettings settings,
-      BrokerAdmissionControl brokerAdmissionControl,
+      BrokerAdmissionControl admissionControl,
       TopicManager topicManager,
       IdGenerator idGenerator,
       SendRequestEncoder encoder,
       TimeSource time) {
     this.settings = settings;
-    this.brokerAdmissionControl = brokerAdmissionControl;
+    this.admissionControl = admissionControl;
     this.topicManager = topicManager;
     this.idGenerator = idGenerator;
     this.encoder = encoder;
@@ -89,7 +89,7 @@ public final class MessageAdmission {
       SendRequest request,
       SendOrigin origin,
       BiFunction<SendRequest, TopicConfig, CompletionStage<T>> then) {
-    brokerAdmissionControl.checkOpen();
+    admissionControl.checkOpen();
     TopicConfig topic = topicManager.find(request.topic());
     if (topic != null) {
       return then.apply(request, topic);
@@ -102,7 +102,7 @@ public final class MessageAdmission {
   /** Creates the request's topic if auto-creation allows it, and then calls {@code then}. */
   <T> CompletionStage<T> withNewTopic(
       SendRequest request, Function<TopicConfig, CompletionStage<T>> then) {
-    return brokerAdmissionControl.track(
+    return admissionControl.track(
         () -> BrokerExceptions.unwrapped(create(request).thenCompose(then)));
   }
 
@@ -177,7 +177,7 @@ public final class MessageAdmission {
       QueueId queue,
       SendOrigin origin,
       Supplier<String> newUniqueKey) {
-    brokerAdmissionControl.contention().onSend(request.bornHost());
+    admissionControl.contention().onSend(request.bornHost());
     PropertyScan scan;
     long deliverAtMs = DeliveryTimes.NOW;
     if (origin == SendOrigin.SAGA) {
@@ -204,7 +204,7 @@ public final class MessageAdmission {
    * The entries may be stored in this form only if {@link #admitsUnchanged} holds for them.
    */
   public RecordBatch envelope(SendRequest request, QueueId queue, ByteBuffer payload) {
-    brokerAdmissionControl.contention().onSend(request.bornHost());
+    admissionControl.contention().onSend(request.bornHost());
     return RecordBatch.of(
         encoder
             .builder(request, queue)

@@ -21,13 +21,13 @@ import java.util.concurrent.CompletionStage;
 record MultiMessageTxService(
     MultiMessageCoordinator transactions,
     MessageAdmission admission,
-    BrokerAdmissionControl brokerAdmissionControl,
+    BrokerAdmissionControl admissionControl,
     BrokerCounters counters)
     implements JointServices {
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {
-    return brokerAdmissionControl.serve(() -> {
+    return admissionControl.serve(() -> {
       TopicNames.checkGroup(request.producerGroup());
       return transactions.open(request);
     });
@@ -35,7 +35,7 @@ record MultiMessageTxService(
 
   @Override
   public CompletionStage<Added> add(AddRequest request) {
-    return brokerAdmissionControl.serve(() ->
+    return admissionControl.serve(() ->
         admission.withTopic(
             request.message(),
             SendOrigin.TRANSACTION,
@@ -44,12 +44,12 @@ record MultiMessageTxService(
 
   @Override
   public CompletionStage<Ended> end(EndRequest request) {
-    return brokerAdmissionControl.serve(() -> transactions.end(request));
+    return admissionControl.serve(() -> transactions.end(request));
   }
 
   @Override
   public CompletionStage<View> view(String transactionId, String producerGroup) {
-    return brokerAdmissionControl.serve(() -> transactions.view(transactionId, producerGroup));
+    return admissionControl.serve(() -> transactions.view(transactionId, producerGroup));
   }
 
   private CompletionStage<Added> add(AddRequest request, AdmittedMessage admitted) {
@@ -77,16 +77,16 @@ record MultiMessageTxService(
           e);
     }
     int sizeBytes = held.message().size();
-    brokerAdmissionControl.acquire(sizeBytes);
+    admissionControl.acquire(sizeBytes);
     CompletionStage<Added> adding;
     try {
       adding = transactions.add(held);
     } catch (RuntimeException e) {
-      brokerAdmissionControl.release(sizeBytes);
+      admissionControl.release(sizeBytes);
       throw e;
     }
     return adding
-        .whenComplete((_, _) -> brokerAdmissionControl.release(sizeBytes))
+        .whenComplete((_, _) -> admissionControl.release(sizeBytes))
         .thenApply(added -> {
           if (!added.repeated()) {
             counters.sent(queue.topic(), 1, sizeBytes);

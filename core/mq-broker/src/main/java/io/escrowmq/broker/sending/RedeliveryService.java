@@ -161,7 +161,7 @@ public record RedeliveryService(
         .holdForRetry(message, original.position(), atMs)
         .thenApply(_ -> {
           counters.retried.increment();
-          counters.flow.givenBack(original.topic(), request.consumerGroup(), size);
+          counters.flow.sentBack(original.topic(), request.consumerGroup(), size);
           return null;
         });
   }

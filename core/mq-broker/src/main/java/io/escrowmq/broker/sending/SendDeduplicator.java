@@ -56,7 +56,7 @@ public final class SendDeduplicator {
   private static final long MAX_CLOCK_SKEW_MS = TimeUnit.HOURS.toMillis(1);
 
   private final Storage storage;
-  private final BrokerRuntime brokerRuntime;
+  private final BrokerRuntime runtime;
   private final IdGenerator idGenerator;
   private final BrokerCounters counters;
 
@@ -83,12 +83,9 @@ public final class SendDeduplicator {
   private record SendAttempt(String uniqueKey, CompletableFuture<Void> end) {}
 
   public SendDeduplicator(
-      Storage storage,
-      BrokerRuntime brokerRuntime,
-      IdGenerator idGenerator,
-      BrokerCounters counters) {
+      Storage storage, BrokerRuntime runtime, IdGenerator idGenerator, BrokerCounters counters) {
     this.storage = storage;
-    this.brokerRuntime = brokerRuntime;
+    this.runtime = runtime;
     this.idGenerator = idGenerator;
     this.counters = counters;
   }
@@ -152,7 +149,7 @@ public final class SendDeduplicator {
     return BrokerExceptions.unwrapped(
         (earlier == null ? CompletableFuture.<Void>completedFuture(null) : earlier)
             .thenCompose(_ -> writeBarrier())
-            .thenApplyAsync(_ -> find(write), brokerRuntime.workers())
+            .thenApplyAsync(_ -> find(write), runtime.workers())
             .thenCompose(
                 found -> found.isPresent() ? duplicateOf(found.get()) : write.store().get())
             .whenComplete((_, _) -> end.complete(null)));
@@ -177,7 +174,7 @@ public final class SendDeduplicator {
   }
 
   private Optional<Message> find(Write write) {
-    long bornMs = Math.clamp(write.bornTimeMs(), 0, Math.max(0, brokerRuntime.time().nowMs()));
+    long bornMs = Math.clamp(write.bornTimeMs(), 0, Math.max(0, runtime.time().nowMs()));
     long fromMs = Math.max(0, bornMs - MAX_CLOCK_SKEW_MS);
     return MessageLookups.byUniqueKey(
             storage.index(), write.topic(), write.uniqueKey(), fromMs, MAX_COMPARED)

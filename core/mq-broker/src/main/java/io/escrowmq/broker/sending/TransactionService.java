@@ -30,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 /** Forwards half messages and transaction decisions to the coordinator. Non-blocking. */
 public record TransactionService(
     TransactionCoordinator coordinator,
-    BrokerAdmissionControl brokerAdmissionControl,
+    BrokerAdmissionControl admissionControl,
     ExternalCheckChannel checks,
     AckLatencyHistogram ackLatency)
     implements TransactionServices {
@@ -59,12 +59,12 @@ public record TransactionService(
             immunity(half.scan()),
             half.deliverAtMs(),
             handle -> committed.withPreparedTransactionOffset(handle.a()));
-    brokerAdmissionControl.acquire(bytes);
+    admissionControl.acquire(bytes);
     long arrived = ackLatency.arrived();
     return coordinator
         .prepare(held)
         .handle((outcome, failure) -> {
-          brokerAdmissionControl.release(bytes);
+          admissionControl.release(bytes);
           if (failure != null) {
             throw BrokerExceptions.of(failure);
           }
@@ -89,7 +89,7 @@ public record TransactionService(
   }
 
   private CompletionStage<Ended> end(EndRequest request, Optional<Approval> approval) {
-    return brokerAdmissionControl.serve(() -> coordinator.end(request, approval));
+    return admissionControl.serve(() -> coordinator.end(request, approval));
   }
 
   @Override
@@ -104,7 +104,7 @@ public record TransactionService(
 
   @Override
   public CompletionStage<Boolean> resumeChecks(String topic, long position, String operator) {
-    return brokerAdmissionControl.serve(() -> {
+    return admissionControl.serve(() -> {
       Optional<TxHandle> handle =
           position < 0
               ? Optional.empty()

@@ -22,25 +22,23 @@ import java.util.TreeMap;
 
 /** Serves operators' queries and actions on stream applications. Thread-safe; blocks. */
 record BrokerStreamAdmin(
-    StreamEngine.Dependencies dependencies,
-    ApplicationRegistry applicationRegistry,
-    FetchWaiters fetchWaiters)
+    StreamEngine.Dependencies dependencies, ApplicationRegistry registry, FetchWaiters fetchWaiters)
     implements StreamDesk {
 
   @Override
   public List<StreamApplication> list() {
-    return StreamEngine.serve(() -> applicationRegistry.all().stream().map(this::view).toList());
+    return StreamEngine.serve(() -> registry.all().stream().map(this::view).toList());
   }
 
   @Override
   public Optional<StreamApplication> find(String application) {
-    return StreamEngine.serve(() -> applicationRegistry.find(application).map(this::view));
+    return StreamEngine.serve(() -> registry.find(application).map(this::view));
   }
 
   private StreamApplication view(ApplicationState application) {
     String refusal = application.refusal(dependencies.steadyMs());
     try {
-      long _ = applicationRegistry.refresh(application);
+      long _ = registry.refresh(application);
     } catch (StreamRejectedException e) {
       refusal = e.getMessage() + ". " + e.remedy();
     }
@@ -99,10 +97,7 @@ record BrokerStreamAdmin(
   public List<TaskName> resume(String application, String task, boolean skip) {
     return StreamEngine.serve(() -> {
       dependencies.checkOpen();
-      return applicationRegistry
-          .find(application)
-          .map(it -> resume(it, task, skip))
-          .orElse(List.of());
+      return registry.find(application).map(it -> resume(it, task, skip)).orElse(List.of());
     });
   }
 
@@ -151,8 +146,8 @@ record BrokerStreamAdmin(
   public boolean reset(String application) {
     return StreamEngine.serve(() -> {
       dependencies.checkOpen();
-      Optional<ApplicationState> found = applicationRegistry.find(application);
-      found.ifPresent(applicationRegistry::reset);
+      Optional<ApplicationState> found = registry.find(application);
+      found.ifPresent(registry::reset);
       return found.isPresent();
     });
   }

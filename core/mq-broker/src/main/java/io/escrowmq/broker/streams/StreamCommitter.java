@@ -120,9 +120,9 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
       }
     }
     dependencies.settings().streams().check(application.name(), application.size(), growth);
-    CommitOutputEncoder commitOutputEncoder =
+    CommitOutputEncoder outputEncoder =
         new CommitOutputEncoder(dependencies, application.row(), from);
-    batch.addAll(commitOutputEncoder.encode(commit.outputs()));
+    batch.addAll(outputEncoder.encode(commit.outputs()));
     commit
         .letters()
         .forEach(deadLetter ->
@@ -135,7 +135,7 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
           if (!receipt.applied()) {
             return RETRY;
           }
-          commitOutputEncoder.count();
+          outputEncoder.count();
           dependencies.readContext().counters().deadLettered.add(commit.letters().size());
           rows.forEach(row -> committed(application, row));
           return new Step.Complete<>(Commit.Verdict.APPLIED);

@@ -57,7 +57,7 @@ public final class StreamEngine implements StreamServices {
   private static final int MAX_ATTEMPTS = 5;
 
   private final Dependencies dependencies;
-  private final ApplicationRegistry applicationRegistry;
+  private final ApplicationRegistry registry;
   private final FetchWaiters fetchWaiters = new FetchWaiters();
   private final StreamEventReader events;
   private final StreamCommitter streamCommitter;
@@ -123,24 +123,24 @@ public final class StreamEngine implements StreamServices {
   /** Loads the applications. Blocks. */
   public StreamEngine(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.applicationRegistry = new ApplicationRegistry(dependencies);
+    this.registry = new ApplicationRegistry(dependencies);
     this.events =
         new StreamEventReader(
-            dependencies, applicationRegistry, fetchWaiters, new StoreFrontier(dependencies));
+            dependencies, registry, fetchWaiters, new StoreFrontier(dependencies));
     this.streamCommitter = new StreamCommitter(dependencies);
   }
 
   /** Returns the admin service for stream applications. */
   public StreamDesk admin() {
-    return new BrokerStreamAdmin(dependencies, applicationRegistry, fetchWaiters);
+    return new BrokerStreamAdmin(dependencies, registry, fetchWaiters);
   }
 
   /**
    * Rejects changes to the offsets of a group that only mirrors the positions of a stream
    * application.
    */
-  public void requireOrdinaryGroup(String group) {
-    if (applicationRegistry.find(group).isPresent()) {
+  public void requireNotStreamGroup(String group) {
+    if (registry.find(group).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "group "
@@ -153,10 +153,7 @@ public final class StreamEngine implements StreamServices {
 
   /** Whether the group is a stream application that has the topic as an input. */
   public boolean reads(String group, String topic) {
-    return applicationRegistry
-        .find(group)
-        .filter(it -> it.row().plan().inputs().contains(topic))
-        .isPresent();
+    return registry.find(group).filter(it -> it.row().plan().inputs().contains(topic)).isPresent();
   }
 
   /** Wakes the requests that wait for messages in the queue. Does not block. */
@@ -186,24 +183,21 @@ public final class StreamEngine implements StreamServices {
 
   @Override
   public List<String> inputs(String application) {
-    return applicationRegistry.find(application).map(it -> it.row().everyInput()).orElse(List.of());
+    return registry.find(application).map(it -> it.row().everyInput()).orElse(List.of());
   }
 
   @Override
   public List<String> outputs(String application) {
-    return applicationRegistry
-        .find(application)
-        .map(it -> it.row().plan().outputs())
-        .orElse(List.of());
+    return registry.find(application).map(it -> it.row().plan().outputs()).orElse(List.of());
   }
 
   @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
       dependencies.checkOpen();
-      request.definition().ifPresent(it -> applicationRegistry.define(request.application(), it));
+      request.definition().ifPresent(it -> registry.define(request.application(), it));
       Optional<ApplicationRow> row =
-          applicationRegistry.find(request.application()).map(ApplicationState::row);
+          registry.find(request.application()).map(ApplicationState::row);
       row.ifPresent(ApplicationRow::requireUsable);
       return new Open.Answer(
           dependencies.broker(),
@@ -218,15 +212,13 @@ public final class StreamEngine implements StreamServices {
 
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
-    return serve(() ->
-        events.read(applicationRegistry.require(request.application(), request.id()), request));
+    return serve(() -> events.read(registry.require(request.application(), request.id()), request));
   }
 
   @Override
   public ReadState.Answer state(ReadState request) {
     return serve(() -> {
-      ApplicationState application =
-          applicationRegistry.require(request.application(), request.id());
+      ApplicationState application = registry.require(request.application(), request.id());
       ReadState.Answer answer =
           new StateReader(dependencies.storage().tables(), application.name()).answer(request);
       List<TaskName> names = request.owned().stream().map(Take.Held::name).toList();
@@ -239,7 +231,7 @@ public final class StreamEngine implements StreamServices {
 
   @Override
   public Commit.Verdict commit(Commit request, ClientConnection from) {
-    ApplicationState application = applicationRegistry.require(request.application(), request.id());
+    ApplicationState application = registry.require(request.application(), request.id());
     try {
       return serve(() -> streamCommitter.apply(application, request, from.remoteAddress()));
     } catch (BrokerException e) {
@@ -253,8 +245,7 @@ public final class StreamEngine implements StreamServices {
   @Override
   public Take.Answer take(Take request, ClientConnection from) {
     return serve(() -> {
-      ApplicationState application =
-          applicationRegistry.require(request.application(), request.id());
+      ApplicationState application = registry.require(request.application(), request.id());
       long before = application.withAssignment(TaskAssignment::revision);
       Take.Answer answer = take(application, request, from);
       if (answer.revision() != before) {
@@ -272,7 +263,7 @@ public final class StreamEngine implements StreamServices {
     if (replaced || request.wish() == Take.Wish.LEAVE) {
       application.assign(it -> it.leave(request.member()));
       dependencies.groups().unregister(from, request.member(), "", application.name());
-      applicationRegistry.expireMembers(application);
+      registry.expireMembers(application);
       return application.withAssignment(it ->
           new Take.Answer(
               it.revision(),
@@ -296,7 +287,7 @@ public final class StreamEngine implements StreamServices {
             application.withAssignment(TaskAssignment::revision), true, List.of());
       }
       application.row().requireUsable();
-      long _ = applicationRegistry.refresh(application);
+      long _ = registry.refresh(application);
       Map.Entry<List<TaskName>, Long> share =
           application.withAssignment(
               it -> Map.entry(it.share(request.member(), untilMs, from::isOpen), it.revision()));

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  */
 record StreamEventReader(
     StreamEngine.Dependencies dependencies,
-    ApplicationRegistry applicationRegistry,
+    ApplicationRegistry registry,
     FetchWaiters fetchWaiters,
     StoreFrontier storeFrontier) {
   private static final int MAX_CURSORS =
@@ -136,11 +136,11 @@ record StreamEventReader(
                 storeFrontier.timeMs(
                     hasNewInput(request, queues) ? 0 : Math.max(ageMs, request.waitMs() + 1)));
     List<QueueEvents> events = events(application, request, queues);
-    long revision = applicationRegistry.refresh(application);
+    long revision = registry.refresh(application);
     long nowMs = dependencies.nowMs();
     List<ReadEvents.Writer> writers =
         request.withTasks()
-            ? new WriterWatermarks(dependencies, applicationRegistry).of(application)
+            ? new WriterWatermarks(dependencies, registry).of(application)
             : List.of();
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());

@@ -30,7 +30,7 @@ final class WriterWatermarks {
   private static final long MAX_SILENT_HOLD_MS = Duration.ofDays(1).toMillis();
 
   private final StreamEngine.Dependencies dependencies;
-  private final ApplicationRegistry applicationRegistry;
+  private final ApplicationRegistry registry;
   private final InputQueues queues;
   private final List<ApplicationState> applications;
   private final long nowMs;
@@ -48,12 +48,11 @@ final class WriterWatermarks {
     }
   }
 
-  WriterWatermarks(
-      StreamEngine.Dependencies dependencies, ApplicationRegistry applicationRegistry) {
+  WriterWatermarks(StreamEngine.Dependencies dependencies, ApplicationRegistry registry) {
     this.dependencies = dependencies;
-    this.applicationRegistry = applicationRegistry;
+    this.registry = registry;
     this.queues = new InputQueues(dependencies);
-    this.applications = applicationRegistry.all();
+    this.applications = registry.all();
     this.nowMs = dependencies.nowMs();
   }
 
@@ -179,7 +178,7 @@ final class WriterWatermarks {
   }
 
   private boolean isStopped(ApplicationState writer) {
-    applicationRegistry.expireMembers(writer);
+    registry.expireMembers(writer);
     return writer.withAssignment(TaskAssignment::members).isEmpty()
         || writer.tasks().stream().anyMatch(it -> it.stop().isPresent());
   }

@@ -53,7 +53,7 @@ public record ReadChecks(
    * Rejects a change of a group's offsets in a topic where they only mirror the positions of a
    * stream application.
    */
-  public void requireMovableOffsets(String group, String topic) {
+  public void requireNotStreamInput(String group, String topic) {
     if (readsAsStream.test(group, topic)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,

@@ -19,12 +19,12 @@ public record CommandToken(String sagaId, int step, StepAction action, String pr
       Pattern.compile(
           "([0-9a-f]{32})-([0-9]{1,2})-(compose|do|settle|confirm|undo)-([0-9a-f]{32})");
 
-  static CommandToken of(SagaInstance sagaInstance, int step, StepAction action) {
+  static CommandToken of(SagaInstance saga, int step, StepAction action) {
     return new CommandToken(
-        sagaInstance.id(),
+        saga.id(),
         step,
         action,
-        SagaDigests.of(sagaInstance.origin.secret(), action.wireName(), Integer.toString(step)));
+        SagaDigests.of(saga.origin.secret(), action.wireName(), Integer.toString(step)));
   }
 
   static Optional<CommandToken> parse(String text) {
@@ -43,10 +43,10 @@ public record CommandToken(String sagaId, int step, StepAction action, String pr
    * Whether the token belongs to the saga. False for the token of an earlier saga with the same
    * name and key.
    */
-  public boolean isOf(SagaInstance sagaInstance) {
-    return step < sagaInstance.steps.size()
+  public boolean isOf(SagaInstance saga) {
+    return step < saga.steps.size()
         && MessageDigest.isEqual(
-            of(sagaInstance, step, action).proof.getBytes(UTF_8), proof.getBytes(UTF_8));
+            of(saga, step, action).proof.getBytes(UTF_8), proof.getBytes(UTF_8));
   }
 
   String text() {

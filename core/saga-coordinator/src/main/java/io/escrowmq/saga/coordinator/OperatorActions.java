@@ -44,7 +44,7 @@ public record OperatorActions(
               reason,
               stateMachine.time.wallMs(),
               stateMachine.time.wallMs() + confirmationWindow.get().toMillis());
-      stateMachine.sagaInstance.proposal = proposal;
+      stateMachine.saga.proposal = proposal;
       stateMachine.note(SagaDetails.Event.PROPOSED, action.step(), description);
       return new ActionResult(
           new SagaDesk.Verdict.Proposed(proposal), Optional.of(stateMachine.finish()));
@@ -53,7 +53,7 @@ public record OperatorActions(
     apply(action, reason);
     SagaStateMachine.Effects effects = stateMachine.finish();
     return new ActionResult(
-        new SagaDesk.Verdict.Applied(stateMachine.sagaInstance.status()), Optional.of(effects));
+        new SagaDesk.Verdict.Applied(stateMachine.saga.status()), Optional.of(effects));
   }
 
   /**
@@ -81,23 +81,23 @@ public record OperatorActions(
   /** Returns the pending proposal if it still applies to the saga. */
   private Optional<SagaDetails.Proposal> proposal() {
     return stateMachine
-        .sagaInstance
+        .saga
         .proposalAt(stateMachine.time.wallMs())
         .filter(it -> refusal(it.wish()).isEmpty());
   }
 
   private Optional<SagaDesk.Verdict.Refused> refusal(SagaWish action) {
-    if (!stateMachine.sagaInstance.isOpen()) {
+    if (!stateMachine.saga.isOpen()) {
       return refused("the saga has ended", "A saga that has ended cannot be changed.");
     }
     return switch (action.kind()) {
       case RETRY -> Optional.empty();
       case WITHDRAW ->
-          stateMachine.sagaInstance.proposalAt(stateMachine.time.wallMs()).isPresent()
+          stateMachine.saga.proposalAt(stateMachine.time.wallMs()).isPresent()
               ? Optional.empty()
               : refused("the saga has no pending proposal", "Check the saga's state again.");
       case TURN_BACK ->
-          stateMachine.sagaInstance.pendingSteps().getFirst().hasTimeLimit()
+          stateMachine.saga.pendingSteps().getFirst().hasTimeLimit()
               ? Optional.empty()
               : refused(
                   "the saga is already turning back, is waiting for the final reply of its"
@@ -115,20 +115,20 @@ public record OperatorActions(
   }
 
   private String states() {
-    return stateMachine.sagaInstance.steps.stream()
+    return stateMachine.saga.steps.stream()
         .map(it -> it.name() + " " + it.state.name().toLowerCase(Locale.ROOT))
         .collect(Collectors.joining(", "));
   }
 
   private Optional<StepProgress> step(SagaWish action) {
-    return stateMachine.sagaInstance.steps.stream()
-        .filter(stepProgress -> stepProgress.name().equals(action.step()))
-        .filter(stepProgress ->
+    return stateMachine.saga.steps.stream()
+        .filter(step -> step.name().equals(action.step()))
+        .filter(step ->
             switch (action.kind()) {
-              case DONE -> stepProgress.isUndecided();
-              case REFUSED -> stepProgress.state == StepState.SETTLING;
-              case UNDONE -> stepProgress.state == StepState.UNDOING;
-              default -> stepProgress.state == StepState.CONFIRMING;
+              case DONE -> step.isUndecided();
+              case REFUSED -> step.state == StepState.SETTLING;
+              case UNDONE -> step.state == StepState.UNDOING;
+              default -> step.state == StepState.CONFIRMING;
             })
         .findFirst();
   }
@@ -157,26 +157,25 @@ public record OperatorActions(
 
   private void apply(SagaWish action, String reason) {
     if (action.kind() != SagaWish.Kind.RETRY) {
-      stateMachine.sagaInstance.proposal = null;
+      stateMachine.saga.proposal = null;
     }
     switch (action.kind()) {
       case WITHDRAW -> {}
-      case RETRY -> stateMachine.sagaInstance.pendingSteps().forEach(stateMachine::sendAgain);
+      case RETRY -> stateMachine.saga.pendingSteps().forEach(stateMachine::sendAgain);
       case TURN_BACK ->
           stateMachine.giveUp(
-              stateMachine.sagaInstance.pendingSteps().getFirst(),
-              "turned back by an operator: " + reason);
+              stateMachine.saga.pendingSteps().getFirst(), "turned back by an operator: " + reason);
       case DONE -> stateMachine.done(markManual(action), action.answer());
       case REFUSED ->
           stateMachine.refused(markManual(action), "refused by an operator: " + reason, false);
-      case UNDONE, CONFIRMED -> stateMachine.closed(markManual(action));
+      case UNDONE, CONFIRMED -> stateMachine.confirmedOrUndone(markManual(action));
     }
   }
 
   private StepProgress markManual(SagaWish action) {
-    StepProgress stepProgress = step(action).orElseThrow();
-    stepProgress.marks.add(StepProgress.Mark.BY_HAND);
-    return stepProgress;
+    StepProgress step = step(action).orElseThrow();
+    step.marks.add(StepProgress.Mark.BY_HAND);
+    return step;
   }
 
   private static String describe(SagaWish action) {

@@ -34,14 +34,14 @@ public interface PayloadStore {
   }
 
   /** Returns all keys that a saga may have. */
-  static List<String> keysOf(SagaInstance sagaInstance) {
-    List<String> keys = new ArrayList<>(List.of(input(sagaInstance.id())));
-    if (sagaInstance.hasHeaders) {
-      keys.add(headers(sagaInstance.id()));
+  static List<String> keysOf(SagaInstance saga) {
+    List<String> keys = new ArrayList<>(List.of(input(saga.id())));
+    if (saga.hasHeaders) {
+      keys.add(headers(saga.id()));
     }
-    for (int step = 0; step < sagaInstance.stepCount(); step++) {
-      keys.add(command(sagaInstance.id(), step));
-      keys.add(answer(sagaInstance.id(), step));
+    for (int step = 0; step < saga.stepCount(); step++) {
+      keys.add(command(saga.id(), step));
+      keys.add(answer(saga.id(), step));
     }
     return keys;
   }

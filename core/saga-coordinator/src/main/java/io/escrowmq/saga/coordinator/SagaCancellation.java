@@ -26,8 +26,8 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
   /** Cancels the saga if the saga can still be compensated. */
   public Result execute(String reason) {
     Cancellation cancellation =
-        switch (stateMachine.sagaInstance.phase) {
-          case DOING -> cancel(stateMachine.sagaInstance.pendingSteps().getFirst(), reason);
+        switch (stateMachine.saga.phase) {
+          case DOING -> cancel(stateMachine.saga.pendingSteps().getFirst(), reason);
           case UNDOING, UNDONE -> Cancellation.ACCEPTED;
           case CONFIRMING, COMPLETE -> Cancellation.TOO_LATE;
         };
@@ -49,8 +49,8 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
    * Returns the cause to record when a step is refused: the reason of an earlier cancellation if
    * there was one, otherwise the reason of the refusal.
    */
-  static String causeOfRefusal(SagaInstance sagaInstance, String reason) {
-    return sagaInstance.notes.stream()
+  static String causeOfRefusal(SagaInstance saga, String reason) {
+    return saga.notes.stream()
         .filter(note -> note.event() == SagaDetails.Event.CANCELLED)
         .findFirst()
         .map(note -> cause(note.text()))

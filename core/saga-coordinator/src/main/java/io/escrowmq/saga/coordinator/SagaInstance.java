@@ -96,13 +96,11 @@ public final class SagaInstance {
 
   public SagaStatus status() {
     boolean failing = false;
-    for (StepProgress stepProgress : steps) {
-      if (stepProgress.has(StepProgress.Mark.PARKED)) {
+    for (StepProgress step : steps) {
+      if (step.has(StepProgress.Mark.PARKED)) {
         return SagaStatus.PARKED;
       }
-      failing |=
-          stepProgress.failures >= FAILING_THRESHOLD
-              && !stepProgress.has(StepProgress.Mark.PENDING);
+      failing |= step.failures >= FAILING_THRESHOLD && !step.has(StepProgress.Mark.PENDING);
     }
     return switch (phase) {
       case DOING, CONFIRMING -> failing ? SagaStatus.FAILING : SagaStatus.RUNNING;
@@ -163,13 +161,13 @@ public final class SagaInstance {
         id(), origin.name(), origin.key(), status(), origin.startedAtMs(), endedAtMs, why, views);
   }
 
-  public SagaDetails details(PayloadStore payloadStore, long nowMs) {
+  public SagaDetails details(PayloadStore payloads, long nowMs) {
     List<SagaDetails.Payloads> views =
         steps.stream()
             .map(it ->
                 new SagaDetails.Payloads(
-                    beginning(payloadStore.find(PayloadStore.command(id(), it.number))),
-                    beginning(payloadStore.find(PayloadStore.answer(id(), it.number))),
+                    beginning(payloads.find(PayloadStore.command(id(), it.number))),
+                    beginning(payloads.find(PayloadStore.answer(id(), it.number))),
                     false))
             .toList();
     return new SagaDetails(entry(), views, List.copyOf(notes), proposalAt(nowMs));

@@ -55,9 +55,9 @@ public final class SagaMessageParser {
   public static SagaInputMessage read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
     JsonObject fields = SagaJson.object("the message", text);
-    SagaInputMessage sagaInputMessage = fields.has("token") ? answer(fields) : start(fields, text);
+    SagaInputMessage input = fields.has("token") ? answer(fields) : start(fields, text);
     fields.rejectUnknownMembers();
-    return sagaInputMessage;
+    return input;
   }
 
   /**

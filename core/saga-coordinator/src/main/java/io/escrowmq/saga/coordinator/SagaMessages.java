@@ -43,68 +43,46 @@ public final class SagaMessages {
   }
 
   static OutgoingMessage command(
-      SagaInstance sagaInstance,
-      StepProgress stepProgress,
-      StepAction action,
-      PayloadStore payloadStore) {
-    StringBuilder body = begin(sagaInstance);
-    add(body, "step", SagaJson.quote(stepProgress.name()));
+      SagaInstance saga, StepProgress step, StepAction action, PayloadStore payloads) {
+    StringBuilder body = begin(saga);
+    add(body, "step", SagaJson.quote(step.name()));
     add(
         body,
         "id",
-        SagaJson.quote(
-            SagaDigests.of(
-                sagaInstance.origin.secret(), "id", Integer.toString(stepProgress.number))));
+        SagaJson.quote(SagaDigests.of(saga.origin.secret(), "id", Integer.toString(step.number))));
     add(body, "action", SagaJson.quote(action.wireName()));
-    add(body, "place", SagaJson.quote(wireName(stepProgress.plan.place())));
-    add(
-        body,
-        "token",
-        SagaJson.quote(CommandToken.of(sagaInstance, stepProgress.number, action).text()));
-    add(body, "attempt", Integer.toString(stepProgress.attempt()));
+    add(body, "place", SagaJson.quote(wireName(step.plan.place())));
+    add(body, "token", SagaJson.quote(CommandToken.of(saga, step.number, action).text()));
+    add(body, "attempt", Integer.toString(step.attempt()));
     if (action == StepAction.COMPOSE) {
-      add(body, "input", required(payloadStore, PayloadStore.input(sagaInstance.id())));
-      addAnswers(body, sagaInstance, earlierSteps(sagaInstance, stepProgress), payloadStore);
-      return message(
-          sagaInstance,
-          composeTopic(sagaInstance.origin.name()),
-          action.wireName(),
-          body,
-          payloadStore);
+      add(body, "input", required(payloads, PayloadStore.input(saga.id())));
+      addAnswers(body, saga, earlierSteps(saga, step), payloads);
+      return message(saga, composeTopic(saga.origin.name()), action.wireName(), body, payloads);
     }
-    add(
-        body,
-        "command",
-        required(payloadStore, PayloadStore.command(sagaInstance.id(), stepProgress.number)));
-    if (stepProgress.has(StepProgress.Mark.ANSWERED)) {
-      add(
-          body,
-          "answer",
-          required(payloadStore, PayloadStore.answer(sagaInstance.id(), stepProgress.number)));
+    add(body, "command", required(payloads, PayloadStore.command(saga.id(), step.number)));
+    if (step.has(StepProgress.Mark.ANSWERED)) {
+      add(body, "answer", required(payloads, PayloadStore.answer(saga.id(), step.number)));
     }
-    return message(sagaInstance, stepProgress.name(), action.wireName(), body, payloadStore);
+    return message(saga, step.name(), action.wireName(), body, payloads);
   }
 
   /**
    * Returns the completed steps of earlier stages. Parallel steps are excluded, because the
    * presence of their replies would depend on timing.
    */
-  private static List<StepProgress> earlierSteps(SagaInstance sagaInstance, StepProgress current) {
-    return sagaInstance.steps.stream()
+  private static List<StepProgress> earlierSteps(SagaInstance saga, StepProgress current) {
+    return saga.steps.stream()
         .filter(it -> it.plan.stage() < current.plan.stage() && it.state == StepState.DONE)
         .toList();
   }
 
   private static void addAnswers(
-      StringBuilder body,
-      SagaInstance sagaInstance,
-      List<StepProgress> steps,
-      PayloadStore payloadStore) {
+      StringBuilder body, SagaInstance saga, List<StepProgress> steps, PayloadStore payloads) {
     StringJoiner answers = new StringJoiner(",", "{", "}");
     StringJoiner tooLarge = new StringJoiner(",", "[", "]");
     long bytes = 0;
     for (StepProgress step : steps) {
-      String answer = required(payloadStore, PayloadStore.answer(sagaInstance.id(), step.number));
+      String answer = required(payloads, PayloadStore.answer(saga.id(), step.number));
       int size = answer.getBytes(UTF_8).length;
       if (bytes + size <= MAX_ANSWER_BYTES) {
         bytes += size;
@@ -122,44 +100,38 @@ public final class SagaMessages {
    *
    * @param repeated true if the message responds to a later start with the same key
    */
-  static OutgoingMessage end(
-      SagaInstance sagaInstance, PayloadStore payloadStore, boolean repeated) {
-    StringBuilder body = outcome(sagaInstance);
-    if (sagaInstance.detailedEnd || repeated) {
-      addAnswers(body, sagaInstance, answeredSteps(sagaInstance), payloadStore);
+  static OutgoingMessage end(SagaInstance saga, PayloadStore payloads, boolean repeated) {
+    StringBuilder body = outcome(saga);
+    if (saga.detailedEnd || repeated) {
+      addAnswers(body, saga, answeredSteps(saga), payloads);
     }
     if (repeated) {
       add(body, "repeated", "true");
     }
-    return message(
-        sagaInstance,
-        endTopic(sagaInstance.origin.name()),
-        wireName(sagaInstance.phase),
-        body,
-        payloadStore);
+    return message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads);
   }
 
-  private static StringBuilder outcome(SagaInstance sagaInstance) {
-    StringBuilder body = begin(sagaInstance);
-    add(body, "complete", Boolean.toString(sagaInstance.phase == SagaInstance.Phase.COMPLETE));
-    add(body, "step", SagaJson.quote(sagaInstance.causeStep));
-    add(body, "reason", SagaJson.quote(sagaInstance.cause));
+  private static StringBuilder outcome(SagaInstance saga) {
+    StringBuilder body = begin(saga);
+    add(body, "complete", Boolean.toString(saga.phase == SagaInstance.Phase.COMPLETE));
+    add(body, "step", SagaJson.quote(saga.causeStep));
+    add(body, "reason", SagaJson.quote(saga.cause));
     return body;
   }
 
-  private static List<StepProgress> answeredSteps(SagaInstance sagaInstance) {
-    return sagaInstance.steps.stream()
+  private static List<StepProgress> answeredSteps(SagaInstance saga) {
+    return saga.steps.stream()
         .filter(it -> it.state == StepState.DONE || it.has(StepProgress.Mark.ANSWERED))
         .toList();
   }
 
   /** Returns the state of a saga as JSON, for the application that started the saga. */
-  public static String report(SagaInstance sagaInstance, PayloadStore payloadStore) {
-    StringBuilder body = begin(sagaInstance);
-    add(body, "status", SagaJson.quote(wireName(sagaInstance.status())));
-    add(body, "digest", SagaJson.quote(sagaInstance.origin.digest()));
+  public static String report(SagaInstance saga, PayloadStore payloads) {
+    StringBuilder body = begin(saga);
+    add(body, "status", SagaJson.quote(wireName(saga.status())));
+    add(body, "digest", SagaJson.quote(saga.origin.digest()));
     StringJoiner steps = new StringJoiner(",", "[", "]");
-    for (StepProgress step : sagaInstance.steps) {
+    for (StepProgress step : saga.steps) {
       StringBuilder one = new StringBuilder("{\"name\":").append(SagaJson.quote(step.name()));
       add(one, "state", SagaJson.quote(wireName(step.state)));
       add(one, "pending", Boolean.toString(step.has(StepProgress.Mark.PENDING)));
@@ -167,9 +139,9 @@ public final class SagaMessages {
       steps.add(one.append('}'));
     }
     add(body, "steps", steps.toString());
-    if (!sagaInstance.isOpen()) {
-      StringBuilder end = outcome(sagaInstance);
-      addAnswers(end, sagaInstance, answeredSteps(sagaInstance), payloadStore);
+    if (!saga.isOpen()) {
+      StringBuilder end = outcome(saga);
+      addAnswers(end, saga, answeredSteps(saga), payloads);
       add(body, "end", end.append('}').toString());
     }
     return body.append('}').toString();
@@ -191,10 +163,9 @@ public final class SagaMessages {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static StringBuilder begin(SagaInstance sagaInstance) {
-    StringBuilder body =
-        new StringBuilder(BODY_START).append(SagaJson.quote(sagaInstance.origin.name()));
-    add(body, "key", SagaJson.quote(sagaInstance.origin.key()));
+  private static StringBuilder begin(SagaInstance saga) {
+    StringBuilder body = new StringBuilder(BODY_START).append(SagaJson.quote(saga.origin.name()));
+    add(body, "key", SagaJson.quote(saga.origin.key()));
     return body;
   }
 
@@ -203,26 +174,15 @@ public final class SagaMessages {
   }
 
   private static OutgoingMessage message(
-      SagaInstance sagaInstance,
-      String topic,
-      String tag,
-      StringBuilder body,
-      PayloadStore payloadStore) {
-    String key = sagaInstance.origin.key();
-    String headers =
-        sagaInstance.hasHeaders
-            ? required(payloadStore, PayloadStore.headers(sagaInstance.id()))
-            : "";
+      SagaInstance saga, String topic, String tag, StringBuilder body, PayloadStore payloads) {
+    String key = saga.origin.key();
+    String headers = saga.hasHeaders ? required(payloads, PayloadStore.headers(saga.id())) : "";
     return new OutgoingMessage(
-        topic,
-        tag,
-        key.contains(" ") ? sagaInstance.id() : key,
-        headers,
-        body.append('}').toString());
+        topic, tag, key.contains(" ") ? saga.id() : key, headers, body.append('}').toString());
   }
 
-  private static String required(PayloadStore payloadStore, String key) {
-    return payloadStore
+  private static String required(PayloadStore payloads, String key) {
+    return payloads
         .find(key)
         .orElseThrow(
             () -> new IllegalStateException("the store has lost the row " + key + " of a saga"));

@@ -14,22 +14,19 @@ public final class SagaRowCodec {
 
   private SagaRowCodec() {}
 
-  public static byte[] write(SagaInstance sagaInstance) {
+  public static byte[] write(SagaInstance saga) {
     ByteWriter out = new ByteWriter(512).int8(VERSION);
-    SagaInstance.Origin origin = sagaInstance.origin;
+    SagaInstance.Origin origin = saga.origin;
     texts(out, origin.id(), origin.name(), origin.key(), origin.secret(), origin.digest());
-    out.int64(origin.startedAtMs()).int8(sagaInstance.steps.size());
-    sagaInstance.steps.forEach(stepProgress -> write(stepProgress, out));
-    texts(out, sagaInstance.phase.name(), sagaInstance.causeStep, sagaInstance.cause);
-    out.int64(sagaInstance.endedAtMs)
-        .int64(sagaInstance.wakeAtMs)
-        .bool(sagaInstance.contradicted)
-        .int8(sagaInstance.notes.size());
-    for (SagaDetails.Note note : sagaInstance.notes) {
+    out.int64(origin.startedAtMs()).int8(saga.steps.size());
+    saga.steps.forEach(step -> write(step, out));
+    texts(out, saga.phase.name(), saga.causeStep, saga.cause);
+    out.int64(saga.endedAtMs).int64(saga.wakeAtMs).bool(saga.contradicted).int8(saga.notes.size());
+    for (SagaDetails.Note note : saga.notes) {
       out.int64(note.atMs());
       texts(out, note.event().name(), note.step(), note.text());
     }
-    SagaDetails.Proposal proposal = sagaInstance.proposal;
+    SagaDetails.Proposal proposal = saga.proposal;
     out.bool(proposal != null);
     if (proposal != null) {
       SagaWish wish = proposal.wish();
@@ -42,7 +39,7 @@ public final class SagaRowCodec {
           proposal.reason());
       out.int64(proposal.atMs()).int64(proposal.untilMs());
     }
-    writeExtension(sagaInstance, out);
+    writeExtension(saga, out);
     return out.toArray();
   }
 
@@ -50,37 +47,30 @@ public final class SagaRowCodec {
    * Appends the optional fields. They follow the fields of the first release, which ignores them,
    * so that its servers can still take over a shard during a rolling update.
    */
-  private static void writeExtension(SagaInstance sagaInstance, ByteWriter out) {
+  private static void writeExtension(SagaInstance saga, ByteWriter out) {
     long explicitLimits = 0;
-    for (StepProgress stepProgress : sagaInstance.steps) {
-      explicitLimits |= stepProgress.limitIsExplicit ? 1L << stepProgress.number : 0;
+    for (StepProgress step : saga.steps) {
+      explicitLimits |= step.limitIsExplicit ? 1L << step.number : 0;
     }
-    if (sagaInstance.hasHeaders || sagaInstance.detailedEnd || explicitLimits != 0) {
-      out.bool(sagaInstance.hasHeaders).bool(sagaInstance.detailedEnd).int64(explicitLimits);
+    if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0) {
+      out.bool(saga.hasHeaders).bool(saga.detailedEnd).int64(explicitLimits);
     }
   }
 
-  private static void readExtension(SagaInstance sagaInstance, ByteReader in) {
-    sagaInstance.hasHeaders = in.bool();
-    sagaInstance.detailedEnd = in.bool();
+  private static void readExtension(SagaInstance saga, ByteReader in) {
+    saga.hasHeaders = in.bool();
+    saga.detailedEnd = in.bool();
     long explicitLimits = in.int64();
-    for (StepProgress stepProgress : sagaInstance.steps) {
-      stepProgress.limitIsExplicit = (explicitLimits & (1L << stepProgress.number)) != 0;
+    for (StepProgress step : saga.steps) {
+      step.limitIsExplicit = (explicitLimits & (1L << step.number)) != 0;
     }
   }
 
-  private static void write(StepProgress stepProgress, ByteWriter out) {
-    out.modifiedUtf8(stepProgress.name())
-        .int8(stepProgress.plan.stage())
-        .modifiedUtf8(stepProgress.plan.place().name());
-    out.bool(stepProgress.plan.composed())
-        .int64(stepProgress.plan.withinMs())
-        .modifiedUtf8(stepProgress.state.name());
-    out.int64(stepProgress.sinceMs)
-        .int64(stepProgress.sendAtMs)
-        .int32(stepProgress.failures)
-        .int8(stepProgress.marks.size());
-    stepProgress.marks.forEach(mark -> out.modifiedUtf8(mark.name()));
+  private static void write(StepProgress step, ByteWriter out) {
+    out.modifiedUtf8(step.name()).int8(step.plan.stage()).modifiedUtf8(step.plan.place().name());
+    out.bool(step.plan.composed()).int64(step.plan.withinMs()).modifiedUtf8(step.state.name());
+    out.int64(step.sinceMs).int64(step.sendAtMs).int32(step.failures).int8(step.marks.size());
+    step.marks.forEach(mark -> out.modifiedUtf8(mark.name()));
   }
 
   private static void texts(ByteWriter out, String... texts) {
@@ -109,15 +99,15 @@ public final class SagaRowCodec {
     for (int left = in.uint8(); left > 0; left--) {
       steps.add(step(steps.size(), in));
     }
-    SagaInstance sagaInstance = new SagaInstance(origin, steps);
-    sagaInstance.phase = SagaInstance.Phase.valueOf(in.modifiedUtf8());
-    sagaInstance.causeStep = in.modifiedUtf8();
-    sagaInstance.cause = in.modifiedUtf8();
-    sagaInstance.endedAtMs = in.int64();
-    sagaInstance.wakeAtMs = in.int64();
-    sagaInstance.contradicted = in.bool();
+    SagaInstance saga = new SagaInstance(origin, steps);
+    saga.phase = SagaInstance.Phase.valueOf(in.modifiedUtf8());
+    saga.causeStep = in.modifiedUtf8();
+    saga.cause = in.modifiedUtf8();
+    saga.endedAtMs = in.int64();
+    saga.wakeAtMs = in.int64();
+    saga.contradicted = in.bool();
     for (int left = in.uint8(); left > 0; left--) {
-      sagaInstance.notes.add(
+      saga.notes.add(
           new SagaDetails.Note(
               in.int64(),
               SagaDetails.Event.valueOf(in.modifiedUtf8()),
@@ -128,14 +118,14 @@ public final class SagaRowCodec {
       SagaWish wish =
           new SagaWish(
               SagaWish.Kind.valueOf(in.modifiedUtf8()), in.modifiedUtf8(), in.modifiedUtf8());
-      sagaInstance.proposal =
+      saga.proposal =
           new SagaDetails.Proposal(
               wish, in.modifiedUtf8(), in.modifiedUtf8(), in.int64(), in.int64());
     }
     if (in.hasMore()) {
-      readExtension(sagaInstance, in);
+      readExtension(saga, in);
     }
-    return sagaInstance;
+    return saga;
   }
 
   private static StepProgress step(int number, ByteReader in) {
@@ -146,13 +136,11 @@ public final class SagaRowCodec {
             StepPlan.Place.valueOf(in.modifiedUtf8()),
             in.bool(),
             in.int64());
-    StepProgress stepProgress =
-        new StepProgress(number, plan, StepState.valueOf(in.modifiedUtf8()));
-    stepProgress.sinceMs = in.int64();
-    stepProgress.sendAtMs = in.int64();
-    stepProgress.failures = in.int32();
-    stepProgress.marks.addAll(
-        in.list(in.uint8(), _ -> StepProgress.Mark.valueOf(in.modifiedUtf8())));
-    return stepProgress;
+    StepProgress step = new StepProgress(number, plan, StepState.valueOf(in.modifiedUtf8()));
+    step.sinceMs = in.int64();
+    step.sendAtMs = in.int64();
+    step.failures = in.int32();
+    step.marks.addAll(in.list(in.uint8(), _ -> StepProgress.Mark.valueOf(in.modifiedUtf8())));
+    return step;
   }
 }

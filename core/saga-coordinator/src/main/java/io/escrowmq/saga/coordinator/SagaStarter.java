@@ -16,13 +16,13 @@ public record SagaStarter(
 
   /** Starts a new saga. */
   public SagaStateMachine.Effects start(String id, SagaTime time) {
-    SagaInstance sagaInstance =
+    SagaInstance saga =
         new SagaInstance(
             new SagaInstance.Origin(
                 id, message.saga(), message.key(), secret, message.digest(), time.wallMs()),
             steps());
-    SagaStateMachine stateMachine = new SagaStateMachine(sagaInstance, _ -> Optional.empty(), time);
-    for (StepProgress step : sagaInstance.steps) {
+    SagaStateMachine stateMachine = new SagaStateMachine(saga, _ -> Optional.empty(), time);
+    for (StepProgress step : saga.steps) {
       String command = message.commands().get(step.name());
       if (command != null) {
         stateMachine.newPayloads.put(PayloadStore.command(id, step.number), command);
@@ -32,11 +32,11 @@ public record SagaStarter(
       stateMachine.newPayloads.put(PayloadStore.input(id), message.input());
     }
     stateMachine.note(SagaDetails.Event.STARTED, "", "");
-    sagaInstance.detailedEnd = properties.detailedEnd();
+    saga.detailedEnd = properties.detailedEnd();
     if (properties.isTooLarge()) {
       stateMachine.conflict("", "the headers of its start exceed 16 KiB, and are not passed on");
     } else if (!properties.headers().isEmpty()) {
-      sagaInstance.hasHeaders = true;
+      saga.hasHeaders = true;
       stateMachine.newPayloads.put(PayloadStore.headers(id), properties.headers());
     }
     return stateMachine.finish();
@@ -63,14 +63,12 @@ public record SagaStarter(
    * sender expects only one end message.
    */
   public SagaStateMachine.Effects startAgain(SagaStateMachine existing) {
-    SagaInstance sagaInstance = existing.sagaInstance;
-    if (!message.digest().equals(sagaInstance.origin.digest()) && !sagaInstance.contradicted) {
-      sagaInstance.contradicted = true;
+    SagaInstance saga = existing.saga;
+    if (!message.digest().equals(saga.origin.digest()) && !saga.contradicted) {
+      saga.contradicted = true;
       existing.conflict("", "it was started again with other commands, which were not sent");
     }
-    if (!sagaInstance.isOpen()
-        && properties.detailedEnd()
-        && !secret.equals(sagaInstance.origin.secret())) {
+    if (!saga.isOpen() && properties.detailedEnd() && !secret.equals(saga.origin.secret())) {
       existing.sendEnd(true);
     }
     return existing.finish();

@@ -28,7 +28,7 @@ public final class SagaStateMachine {
    */
   private static final long RESEND_INTERVAL_MS = Duration.ofDays(1).toMillis();
 
-  final SagaInstance sagaInstance;
+  final SagaInstance saga;
   final SagaTime time;
   private final PayloadStore stored;
   final Map<String, String> newPayloads = new LinkedHashMap<>();
@@ -57,70 +57,70 @@ public final class SagaStateMachine {
       int failures) {}
 
   /** Creates a state machine that has no effects yet. */
-  public SagaStateMachine(SagaInstance sagaInstance, PayloadStore stored, SagaTime time) {
-    this.sagaInstance = sagaInstance;
+  public SagaStateMachine(SagaInstance saga, PayloadStore stored, SagaTime time) {
+    this.saga = saga;
     this.stored = stored;
     this.time = time;
   }
 
   /** Handles a service's reply, whose token {@link CommandToken#isOf belongs to} this saga. */
   public Effects answer(SagaInputMessage.Answer answer) {
-    StepProgress stepProgress = sagaInstance.steps.get(answer.token().step());
+    StepProgress step = saga.steps.get(answer.token().step());
     StepAction action = answer.token().action();
     if (answer.result() == SagaInputMessage.Result.FAILED) {
-      if (isCurrent(stepProgress, answer)) {
-        failed(stepProgress, action, answer.text(), answer.options().retryAfterMs());
+      if (isCurrent(step, answer)) {
+        failed(step, action, answer.text(), answer.options().retryAfterMs());
       }
     } else if (answer.result() == SagaInputMessage.Result.PENDING) {
-      pending(stepProgress, answer);
+      pending(step, answer);
     } else if (action == StepAction.DO || action == StepAction.SETTLE) {
-      decided(stepProgress, answer);
-    } else if (stepProgress.state == action.pendingState) {
-      onFollowUpReply(stepProgress, action, answer);
+      decided(step, answer);
+    } else if (step.state == action.pendingState) {
+      onFollowUpReply(step, action, answer);
     }
     return finish();
   }
 
   /** Whether the reply belongs to the attempt for which the step waits. */
-  private static boolean isCurrent(StepProgress stepProgress, SagaInputMessage.Answer answer) {
+  private static boolean isCurrent(StepProgress step, SagaInputMessage.Answer answer) {
     int attempt = answer.options().attempt();
-    return stepProgress.state == answer.token().action().pendingState
-        && !stepProgress.has(StepProgress.Mark.RESTING)
-        && (attempt == 0 || attempt == stepProgress.attempt());
+    return step.state == answer.token().action().pendingState
+        && !step.has(StepProgress.Mark.RESTING)
+        && (attempt == 0 || attempt == step.attempt());
   }
 
-  private void pending(StepProgress stepProgress, SagaInputMessage.Answer answer) {
+  private void pending(StepProgress step, SagaInputMessage.Answer answer) {
     if (answer.followUp()) {
-      if (stepProgress.state == answer.token().action().pendingState) {
-        sendAgain(stepProgress);
-      } else if (stepProgress.has(StepProgress.Mark.BY_HAND)
-          && !stepProgress.has(StepProgress.Mark.ANSWERED)
-          && stepProgress.marks.add(StepProgress.Mark.CONTRADICTED)) {
+      if (step.state == answer.token().action().pendingState) {
+        sendAgain(step);
+      } else if (step.has(StepProgress.Mark.BY_HAND)
+          && !step.has(StepProgress.Mark.ANSWERED)
+          && step.marks.add(StepProgress.Mark.CONTRADICTED)) {
         conflict(
-            stepProgress.name(),
+            step.name(),
             "an operator has answered step %s, and its service has stored an answer of its own since"
-                .formatted(stepProgress.name()));
+                .formatted(step.name()));
       }
-    } else if (isCurrent(stepProgress, answer) && !stepProgress.has(StepProgress.Mark.PENDING)) {
-      stepProgress.beginPending();
-      note(SagaDetails.Event.PENDING, stepProgress.name(), "");
+    } else if (isCurrent(step, answer) && !step.has(StepProgress.Mark.PENDING)) {
+      step.beginPending();
+      note(SagaDetails.Event.PENDING, step.name(), "");
     }
   }
 
-  private void decided(StepProgress stepProgress, SagaInputMessage.Answer answer) {
+  private void decided(StepProgress step, SagaInputMessage.Answer answer) {
     boolean done = answer.result() == SagaInputMessage.Result.DONE;
-    if (!stepProgress.isUndecided()) {
-      onLateReply(stepProgress, done, answer.followUp());
+    if (!step.isUndecided()) {
+      onLateReply(step, done, answer.followUp());
     } else if (done) {
-      stepProgress.marks.add(StepProgress.Mark.ANSWERED);
+      step.marks.add(StepProgress.Mark.ANSWERED);
       if (answer.followUp()) {
-        stepProgress.marks.add(StepProgress.Mark.WANTS_CONFIRMATION);
+        step.marks.add(StepProgress.Mark.WANTS_CONFIRMATION);
       }
-      done(stepProgress, answer.text());
-    } else if (stepProgress.mayRefuse()) {
-      refused(stepProgress, answer.text(), answer.followUp());
+      done(step, answer.text());
+    } else if (step.mayRefuse()) {
+      refused(step, answer.text(), answer.followUp());
     } else {
-      failed(stepProgress, StepAction.DO, "refused after the pivot: " + answer.text());
+      failed(step, StepAction.DO, "refused after the pivot: " + answer.text());
     }
   }
 
@@ -129,100 +129,93 @@ public final class SagaStateMachine {
    * contradicts the step's state. Most late replies are harmless: they are duplicates, or an undo
    * command already compensates their effect.
    */
-  private void onLateReply(StepProgress stepProgress, boolean done, boolean wantsConfirmation) {
-    boolean assumed =
-        stepProgress.has(StepProgress.Mark.BY_HAND)
-            && !stepProgress.has(StepProgress.Mark.ANSWERED);
+  private void onLateReply(StepProgress step, boolean done, boolean wantsConfirmation) {
+    boolean assumed = step.has(StepProgress.Mark.BY_HAND) && !step.has(StepProgress.Mark.ANSWERED);
     boolean contradicts =
-        switch (stepProgress.state) {
+        switch (step.state) {
           case REFUSED -> done;
           case DONE -> assumed && (!done || wantsConfirmation);
           case UNDONE -> assumed && done;
           default -> false;
         };
-    if (contradicts && stepProgress.marks.add(StepProgress.Mark.CONTRADICTED)) {
+    if (contradicts && step.marks.add(StepProgress.Mark.CONTRADICTED)) {
       String reported = wantsConfirmation ? "done, to be confirmed" : "done";
       conflict(
-          stepProgress.name(),
+          step.name(),
           "step %s counts as %s, and its service says: %s"
               .formatted(
-                  stepProgress.name(),
-                  stepProgress.state.name().toLowerCase(Locale.ROOT),
+                  step.name(),
+                  step.state.name().toLowerCase(Locale.ROOT),
                   done ? reported : "refused"));
     }
   }
 
   /** Handles the awaited reply to a compose, confirm or undo command. */
   private void onFollowUpReply(
-      StepProgress stepProgress, StepAction action, SagaInputMessage.Answer answer) {
+      StepProgress step, StepAction action, SagaInputMessage.Answer answer) {
     boolean done = answer.result() == SagaInputMessage.Result.DONE;
     if (action != StepAction.COMPOSE && done) {
-      closed(stepProgress);
+      confirmedOrUndone(step);
     } else if (done) {
-      composed(stepProgress, answer);
-    } else if (action == StepAction.COMPOSE && stepProgress.mayRefuse()) {
-      refused(stepProgress, answer.text(), false);
+      composed(step, answer);
+    } else if (action == StepAction.COMPOSE && step.mayRefuse()) {
+      refused(step, answer.text(), false);
     } else {
-      failed(stepProgress, action, "refused what cannot be refused: " + answer.text());
+      failed(step, action, "refused what cannot be refused: " + answer.text());
     }
   }
 
-  private void composed(StepProgress stepProgress, SagaInputMessage.Answer answer) {
+  private void composed(StepProgress step, SagaInputMessage.Answer answer) {
     // The sender's permission was checked only for the step name in the reply, so that name must
     // match this step.
-    if (!answer.step().equals(stepProgress.name())) {
-      failed(stepProgress, StepAction.COMPOSE, "the answer names the step " + answer.step());
+    if (!answer.step().equals(step.name())) {
+      failed(step, StepAction.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
-      stepProgress.transitionTo(StepState.LEFT_OUT);
-      note(SagaDetails.Event.LEFT_OUT, stepProgress.name(), "");
+      step.transitionTo(StepState.LEFT_OUT);
+      note(SagaDetails.Event.LEFT_OUT, step.name(), "");
     } else {
-      newPayloads.put(PayloadStore.command(sagaInstance.id(), stepProgress.number), answer.text());
-      note(SagaDetails.Event.COMPOSED, stepProgress.name(), "");
-      stepProgress.sinceMs = stepProgress.hasTimeLimit() ? stepProgress.sinceMs : time.timerMs();
-      stepProgress.transitionTo(StepState.DOING);
-      send(stepProgress);
+      newPayloads.put(PayloadStore.command(saga.id(), step.number), answer.text());
+      note(SagaDetails.Event.COMPOSED, step.name(), "");
+      step.sinceMs = step.hasTimeLimit() ? step.sinceMs : time.timerMs();
+      step.transitionTo(StepState.DOING);
+      send(step);
     }
   }
 
-  void done(StepProgress stepProgress, String answer) {
-    newPayloads.put(PayloadStore.answer(sagaInstance.id(), stepProgress.number), answer);
-    stepProgress.transitionTo(StepState.DONE);
-    note(SagaDetails.Event.DONE, stepProgress.name(), "");
+  void done(StepProgress step, String answer) {
+    newPayloads.put(PayloadStore.answer(saga.id(), step.number), answer);
+    step.transitionTo(StepState.DONE);
+    note(SagaDetails.Event.DONE, step.name(), "");
   }
 
   /** Records that the step was confirmed or undone, as requested. */
-  void closed(StepProgress stepProgress) {
-    boolean undone = stepProgress.state == StepState.UNDOING;
-    stepProgress.transitionTo(undone ? StepState.UNDONE : StepState.CONFIRMED);
-    note(
-        undone ? SagaDetails.Event.STEP_UNDONE : SagaDetails.Event.CONFIRMED,
-        stepProgress.name(),
-        "");
+  void confirmedOrUndone(StepProgress step) {
+    boolean undone = step.state == StepState.UNDOING;
+    step.transitionTo(undone ? StepState.UNDONE : StepState.CONFIRMED);
+    note(undone ? SagaDetails.Event.STEP_UNDONE : SagaDetails.Event.CONFIRMED, step.name(), "");
   }
 
-  void refused(StepProgress stepProgress, String reason, boolean wantsUndo) {
-    note(SagaDetails.Event.REFUSED, stepProgress.name(), reason);
+  void refused(StepProgress step, String reason, boolean wantsUndo) {
+    note(SagaDetails.Event.REFUSED, step.name(), reason);
     if (!wantsUndo) {
-      stepProgress.transitionTo(StepState.REFUSED);
+      step.transitionTo(StepState.REFUSED);
     }
-    turnBack(stepProgress, SagaCancellation.causeOfRefusal(sagaInstance, reason));
+    turnBack(step, SagaCancellation.causeOfRefusal(saga, reason));
   }
 
-  private void failed(StepProgress stepProgress, StepAction action, String reason) {
-    failed(stepProgress, action, reason, -1);
+  private void failed(StepProgress step, StepAction action, String reason) {
+    failed(step, action, reason, -1);
   }
 
-  private void failed(
-      StepProgress stepProgress, StepAction action, String reason, long retryAfterMs) {
-    if (stepProgress.state == action.pendingState
-        && stepProgress.marks.add(StepProgress.Mark.RESTING)) {
-      long doubledMs = INITIAL_BACKOFF_MS << Math.min(stepProgress.failures, MAX_DOUBLINGS);
-      stepProgress.endPending(time.timerMs());
-      stepProgress.sendAtMs =
+  private void failed(StepProgress step, StepAction action, String reason, long retryAfterMs) {
+    if (step.state == action.pendingState && step.marks.add(StepProgress.Mark.RESTING)) {
+      long doubledMs = INITIAL_BACKOFF_MS << Math.min(step.failures, MAX_DOUBLINGS);
+      step.endPending(time.timerMs());
+      step.sendAtMs =
           time.timerMs() + (retryAfterMs < 0 ? Math.min(MAX_BACKOFF_MS, doubledMs) : retryAfterMs);
-      stepProgress.failures++;
+      step.failures++;
       failures++;
-      note(SagaDetails.Event.FAILED, stepProgress.name(), reason);
+      note(SagaDetails.Event.FAILED, step.name(), reason);
     }
   }
 
@@ -233,23 +226,23 @@ public final class SagaStateMachine {
    */
   public Effects tick(long servingSinceMs) {
     long nowMs = time.timerMs();
-    if (sagaInstance.isOpen() && sagaInstance.wakeAtMs <= nowMs) {
-      sagaInstance.wakeAtMs = SagaInstance.NEVER;
+    if (saga.isOpen() && saga.wakeAtMs <= nowMs) {
+      saga.wakeAtMs = SagaInstance.NEVER;
       changed = true;
     }
-    for (StepProgress stepProgress : sagaInstance.pendingSteps()) {
-      allowForOutage(stepProgress, servingSinceMs);
-      if (stepProgress.dueMs() > nowMs) {
+    for (StepProgress step : saga.pendingSteps()) {
+      allowForOutage(step, servingSinceMs);
+      if (step.dueMs() > nowMs) {
         continue;
       }
-      if (nowMs < stepProgress.deadlineMs()) {
-        send(stepProgress);
-      } else if (stepProgress.hasTimeLimit()) {
-        note(SagaDetails.Event.EXPIRED, stepProgress.name(), "");
-        giveUp(stepProgress, "not done within its time limit");
+      if (nowMs < step.deadlineMs()) {
+        send(step);
+      } else if (step.hasTimeLimit()) {
+        note(SagaDetails.Event.EXPIRED, step.name(), "");
+        giveUp(step, "not done within its time limit");
       } else {
-        stepProgress.marks.add(StepProgress.Mark.PARKED);
-        note(SagaDetails.Event.PARKED, stepProgress.name(), "");
+        step.marks.add(StepProgress.Mark.PARKED);
+        note(SagaDetails.Event.PARKED, step.name(), "");
       }
     }
     return finish();
@@ -260,10 +253,10 @@ public final class SagaStateMachine {
    * be a backup of a saga that has since advanced, and undoing only the steps that the backup knows
    * would leave the later steps in effect.
    */
-  private void allowForOutage(StepProgress stepProgress, long servingSinceMs) {
-    long earliestMs = servingSinceMs + Math.min(stepProgress.limitMs(), MAX_GRACE_MS);
-    if (stepProgress.hasTimeLimit() && stepProgress.deadlineMs() < earliestMs) {
-      stepProgress.sinceMs = earliestMs - stepProgress.limitMs();
+  private void allowForOutage(StepProgress step, long servingSinceMs) {
+    long earliestMs = servingSinceMs + Math.min(step.limitMs(), MAX_GRACE_MS);
+    if (step.hasTimeLimit() && step.deadlineMs() < earliestMs) {
+      step.sinceMs = earliestMs - step.limitMs();
       changed = true;
     }
   }
@@ -273,12 +266,11 @@ public final class SagaStateMachine {
    * not reply is never treated as refused; its service instead gets a settle command, which asks
    * for the step's final outcome.
    */
-  void giveUp(StepProgress stepProgress, String reason) {
-    if (stepProgress.plan.place() == StepPlan.Place.PIVOT
-        && stepProgress.state == StepState.DOING) {
-      request(stepProgress, StepAction.SETTLE);
+  void giveUp(StepProgress step, String reason) {
+    if (step.plan.place() == StepPlan.Place.PIVOT && step.state == StepState.DOING) {
+      request(step, StepAction.SETTLE);
     } else {
-      turnBack(stepProgress, reason);
+      turnBack(step, reason);
     }
   }
 
@@ -287,56 +279,50 @@ public final class SagaStateMachine {
    * has replied.
    */
   private void turnBack(StepProgress at, String reason) {
-    sagaInstance.phase = SagaInstance.Phase.UNDOING;
-    sagaInstance.causeStep = at.name();
-    sagaInstance.cause = SagaInstance.truncate(reason);
-    for (StepProgress stepProgress : sagaInstance.steps) {
-      if (stepProgress.state == StepState.COMPOSING) {
-        stepProgress.transitionTo(StepState.WAITING);
-      } else if (stepProgress.plan.stage() == at.plan.stage()
-          && (stepProgress.isUndecided() || stepProgress.state == StepState.DONE)) {
-        request(stepProgress, StepAction.UNDO);
+    saga.phase = SagaInstance.Phase.UNDOING;
+    saga.causeStep = at.name();
+    saga.cause = SagaInstance.truncate(reason);
+    for (StepProgress step : saga.steps) {
+      if (step.state == StepState.COMPOSING) {
+        step.transitionTo(StepState.WAITING);
+      } else if (step.plan.stage() == at.plan.stage()
+          && (step.isUndecided() || step.state == StepState.DONE)) {
+        request(step, StepAction.UNDO);
       }
     }
   }
 
   /** Advances the saga as far as possible without another reply, and returns the effects. */
   Effects finish() {
-    while (sagaInstance.isOpen() && sagaInstance.pendingSteps().isEmpty()) {
+    while (saga.isOpen() && saga.pendingSteps().isEmpty()) {
       advance();
     }
     long dueMs =
-        sagaInstance.steps.stream().mapToLong(StepProgress::dueMs).min().orElse(SagaInstance.NEVER);
+        saga.steps.stream().mapToLong(StepProgress::dueMs).min().orElse(SagaInstance.NEVER);
     // Set a new timer only if it is earlier than the current one. A timer that fires too early
     // costs one read, which is cheaper than moving the timer at every step.
-    long timerAtMs = dueMs < sagaInstance.wakeAtMs ? dueMs : SagaInstance.NEVER;
-    sagaInstance.wakeAtMs = Math.min(sagaInstance.wakeAtMs, dueMs);
-    return new Effects(
-        sagaInstance, changed, newPayloads, messages, timerAtMs, conflicts, failures);
+    long timerAtMs = dueMs < saga.wakeAtMs ? dueMs : SagaInstance.NEVER;
+    saga.wakeAtMs = Math.min(saga.wakeAtMs, dueMs);
+    return new Effects(saga, changed, newPayloads, messages, timerAtMs, conflicts, failures);
   }
 
   private void advance() {
     List<StepProgress> next =
-        switch (sagaInstance.phase) {
-          case DOING ->
-              firstStage(
-                  sagaInstance.steps, stepProgress -> stepProgress.state == StepState.WAITING);
+        switch (saga.phase) {
+          case DOING -> firstStage(saga.steps, step -> step.state == StepState.WAITING);
           case CONFIRMING ->
               firstStage(
-                  sagaInstance.steps,
-                  stepProgress ->
-                      stepProgress.state == StepState.DONE
-                          && stepProgress.has(StepProgress.Mark.WANTS_CONFIRMATION));
-          default ->
-              firstStage(
-                  sagaInstance.steps.reversed(),
-                  stepProgress -> stepProgress.state == StepState.DONE);
+                  saga.steps,
+                  step ->
+                      step.state == StepState.DONE
+                          && step.has(StepProgress.Mark.WANTS_CONFIRMATION));
+          default -> firstStage(saga.steps.reversed(), step -> step.state == StepState.DONE);
         };
-    for (StepProgress stepProgress : next) {
+    for (StepProgress step : next) {
       request(
-          stepProgress,
-          switch (sagaInstance.phase) {
-            case DOING -> stepProgress.plan.composed() ? StepAction.COMPOSE : StepAction.DO;
+          step,
+          switch (saga.phase) {
+            case DOING -> step.plan.composed() ? StepAction.COMPOSE : StepAction.DO;
             case CONFIRMING -> StepAction.CONFIRM;
             default -> StepAction.UNDO;
           });
@@ -349,55 +335,53 @@ public final class SagaStateMachine {
   private static List<StepProgress> firstStage(
       List<StepProgress> steps, Predicate<StepProgress> filter) {
     List<StepProgress> all = steps.stream().filter(filter).toList();
-    return all.stream()
-        .filter(stepProgress -> stepProgress.plan.stage() == all.getFirst().plan.stage())
-        .toList();
+    return all.stream().filter(step -> step.plan.stage() == all.getFirst().plan.stage()).toList();
   }
 
   private void endPhase() {
-    if (sagaInstance.phase == SagaInstance.Phase.DOING) {
-      sagaInstance.phase = SagaInstance.Phase.CONFIRMING;
+    if (saga.phase == SagaInstance.Phase.DOING) {
+      saga.phase = SagaInstance.Phase.CONFIRMING;
       return;
     }
-    boolean complete = sagaInstance.phase == SagaInstance.Phase.CONFIRMING;
-    sagaInstance.phase = complete ? SagaInstance.Phase.COMPLETE : SagaInstance.Phase.UNDONE;
+    boolean complete = saga.phase == SagaInstance.Phase.CONFIRMING;
+    saga.phase = complete ? SagaInstance.Phase.COMPLETE : SagaInstance.Phase.UNDONE;
     // Use the later time, so that a wall clock that was set back does not shorten the retention of
     // the ended saga and its key.
-    sagaInstance.endedAtMs = Math.max(time.wallMs(), time.storeMs());
+    saga.endedAtMs = Math.max(time.wallMs(), time.storeMs());
     note(complete ? SagaDetails.Event.COMPLETE : SagaDetails.Event.UNDONE, "", "");
     sendEnd(false);
   }
 
   void sendEnd(boolean repeated) {
-    messages.add(SagaMessages.end(sagaInstance, this::payload, repeated));
+    messages.add(SagaMessages.end(saga, this::payload, repeated));
   }
 
   private Optional<String> payload(String key) {
     return Optional.ofNullable(newPayloads.get(key)).or(() -> stored.find(key));
   }
 
-  private void request(StepProgress stepProgress, StepAction action) {
-    stepProgress.transitionTo(action.pendingState);
-    stepProgress.sinceMs = time.timerMs();
-    send(stepProgress);
+  private void request(StepProgress step, StepAction action) {
+    step.transitionTo(action.pendingState);
+    step.sinceMs = time.timerMs();
+    send(step);
   }
 
   /** Sends the step's current command at once, even if the step is parked. */
-  void sendAgain(StepProgress stepProgress) {
-    if (stepProgress.marks.remove(StepProgress.Mark.PARKED)) {
-      stepProgress.sinceMs = time.timerMs();
+  void sendAgain(StepProgress step) {
+    if (step.marks.remove(StepProgress.Mark.PARKED)) {
+      step.sinceMs = time.timerMs();
     }
-    send(stepProgress);
+    send(step);
   }
 
   /** Sends the command whose reply the step waits for. */
-  void send(StepProgress stepProgress) {
-    StepAction action = StepAction.pendingIn(stepProgress.state).orElseThrow();
-    stepProgress.marks.remove(StepProgress.Mark.RESTING);
-    stepProgress.endPending(time.timerMs());
-    stepProgress.sendAtMs = time.timerMs() + RESEND_INTERVAL_MS;
-    messages.add(SagaMessages.command(sagaInstance, stepProgress, action, this::payload));
-    note(SagaDetails.Event.SENT, stepProgress.name(), action.wireName());
+  void send(StepProgress step) {
+    StepAction action = StepAction.pendingIn(step.state).orElseThrow();
+    step.marks.remove(StepProgress.Mark.RESTING);
+    step.endPending(time.timerMs());
+    step.sendAtMs = time.timerMs() + RESEND_INTERVAL_MS;
+    messages.add(SagaMessages.command(saga, step, action, this::payload));
+    note(SagaDetails.Event.SENT, step.name(), action.wireName());
   }
 
   void conflict(String step, String description) {
@@ -406,7 +390,7 @@ public final class SagaStateMachine {
   }
 
   void note(SagaDetails.Event event, String step, String text) {
-    sagaInstance.note(time.wallMs(), event, step, text);
+    saga.note(time.wallMs(), event, step, text);
     changed = true;
   }
 }
