@@ -74,7 +74,7 @@ final class CheckBackSender {
     this.correction = new CheckTimeCorrector(storage, context, onAttributesChanged);
   }
 
-  /** The result of a visit. */
+  /** The result of handling one due transaction. */
   enum VisitResult {
     /** The transaction was checked, parked or postponed, or an action is already in flight. */
     HANDLED,
@@ -96,13 +96,14 @@ final class CheckBackSender {
     }
   }
 
-  /** Returns the corrector for backward steps of the clock. */
+  /** Returns the component that reschedules check-backs after the clock was set back. */
   CheckTimeCorrector correction() {
     return correction;
   }
 
   /**
-   * Prepares a run.
+   * Prepares one run of the scheduler: abandons timed-out check-backs, and continues the
+   * rescheduling after a backward clock step.
    *
    * @return false if no check-back may be sent yet, because the clock was set back and the actions
    *     that began under the old clock must finish first
@@ -245,10 +246,10 @@ final class CheckBackSender {
   }
 
   /**
-   * Starts the action unless one is in flight or the entry is stale. Otherwise, a page that was
-   * read while a check-back was being recorded would cause a duplicate check-back. An action that
-   * failed immediately is not started again in the same run, in which both the per-group schedule
-   * and the scan may reach the hold.
+   * Starts the action, unless another action is in flight for the transaction or the hold has
+   * changed since the entry was read. Both checks prevent duplicate check-backs. A transaction also
+   * gets at most one action in each run, although both the per-group schedule and the scan may
+   * reach it.
    */
   private VisitResult runExclusively(
       TxHandle handle, HoldEntry entry, Ticket ticket, Action operation) {

@@ -107,7 +107,10 @@ final class CheckScheduler implements AutoCloseable {
    */
   record RunResult(CompletableFuture<Void> settled, long pauseMs) {}
 
-  /** The state of the scan over the holds that stayed due behind the front. */
+  /**
+   * The state of a sweep, which revisits the due transactions that could not be checked when the
+   * front cursor passed them.
+   */
   private static final class Sweep {
     private boolean active;
     private boolean urgent;

@@ -92,8 +92,8 @@ final class GroupCheckSchedule {
           if (entries.add(entry)
               && size.incrementAndGet() > MAX_ENTRIES
               && entries.size() > MAX_ENTRIES / Math.max(1, groups.size())) {
-            // This group exceeds its own share, so there is no need to search for the largest
-            // group.
+            // This group has more entries than the average that the limit allows, so evict one of
+            // its own instead of searching for the largest group.
             entries.pollLast();
             size.decrementAndGet();
           }

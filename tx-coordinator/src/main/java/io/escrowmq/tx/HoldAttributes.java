@@ -93,8 +93,8 @@ record HoldAttributes(
   }
 
   /**
-   * Resets the attempts and the age. Otherwise, an old transaction would be given up again
-   * immediately.
+   * Resets the attempts and the age. Without the reset, a re-armed transaction would be parked
+   * again immediately.
    */
   HoldAttributes rearmed(long nowMs) {
     return changed(0, decided, Optional.empty(), lastAsked, lastAskedAtMs, nowMs);

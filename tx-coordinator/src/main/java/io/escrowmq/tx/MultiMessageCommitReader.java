@@ -37,7 +37,10 @@ final class MultiMessageCommitReader {
     this.audit = new AuditReader(storage);
   }
 
-  /** Returns the messages of a committed transaction with their locations, in sequence order. */
+  /**
+   * Returns the messages of a committed transaction with their queue offsets or delivery times, in
+   * sequence order.
+   */
   List<Placed> of(TxHandle transaction) {
     return recorded(transaction)
         .map(numbers -> numbers.map(number -> placed(transaction, number)))

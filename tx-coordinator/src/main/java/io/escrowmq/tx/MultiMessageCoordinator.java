@@ -40,7 +40,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class MultiMessageCoordinator {
 
-  /** The queue to which anchors go when they are committed. No other messages are sent to it. */
+  /**
+   * The queue of anchor messages. An anchor is the held message that represents a whole
+   * multi-message transaction, and it is appended here on commit.
+   */
   public static final QueueId QUEUE = new QueueId(JointServices.TOPIC, 0);
 
   private static final int MAX_KEY_BYTES = 255;

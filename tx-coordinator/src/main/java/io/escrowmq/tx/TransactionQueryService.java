@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Answers queries about open and decided transactions. NotFound is kept in memory: undecided
+ * Answers queries about open and decided transactions. Nothing is kept in memory: undecided
  * transactions are read from the store's holds, and decided ones from the audit trail. Each page
  * scans a bounded number of both, so it may have fewer entries than requested, or none, without
  * being the last; only the absence of a cursor marks the end. The key of a query is either a unique
@@ -54,7 +54,10 @@ public final class TransactionQueryService {
 
   private static final int MAX_SEARCHED = 10 * SEARCH_PAGE;
 
-  /** The cost of reading the members of a multi-message transaction, in scanned holds. */
+  /**
+   * The number of scanned holds that the scan limit charges for reading the messages of one
+   * multi-message transaction.
+   */
   private static final int MULTI_MESSAGE_COST = 20;
 
   private static final Optional<TransactionListCursor> ENDED = Optional.empty();
@@ -324,7 +327,9 @@ public final class TransactionQueryService {
   }
 
   /**
-   * Returns the anchor of the member's transaction, but only for the first member that has the key.
+   * Returns the hold that represents the multi-message transaction of the given message. Returns
+   * empty unless the message is the transaction's first with the key, so that the transaction is
+   * listed once.
    */
   private Optional<HoldEntry> anchorOf(HoldEntry member, String messageKey) {
     return MultiMessageBatches.transactionOf(member.attributes())

@@ -120,8 +120,9 @@ final class TransactionSpans {
   }
 
   /**
-   * Returns the traced messages for the span of a check-back. They are needed beforehand, because
-   * the answer may decide the transaction before the check-back is counted. Blocks.
+   * Returns the traced messages for the span of a check-back. They must be read before the
+   * check-back is sent, because the answer may decide the transaction before the check-back is
+   * counted. Blocks.
    */
   List<TracedMessage> messagesOf(TxHandle handle) {
     if (!recorder.isEnabled()) {

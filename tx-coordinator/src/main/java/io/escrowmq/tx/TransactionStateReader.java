@@ -58,8 +58,8 @@ record TransactionStateReader(Storage storage) {
   }
 
   /**
-   * A committed message that was recalled before its delivery time is discarded, but still counts
-   * as committed.
+   * Returns the decision of a transaction whose hold was discarded. That is a rollback, unless the
+   * message was committed with a delivery time and then recalled.
    */
   Decision decisionOfDiscarded(TxHandle txHandle) {
     boolean committed =

@@ -207,7 +207,7 @@ final class ExternalCheckChannelTest {
 
     @Override
     public void close() {
-      // NotFound is open.
+      // Nothing is open.
     }
   }
 }

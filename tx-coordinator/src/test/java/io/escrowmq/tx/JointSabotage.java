@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Ways to break transactions of several messages on purpose. */
 enum JointSabotage {
-  /** NotFound is broken. */
+  /** Nothing is broken. */
   NONE,
   /** Decide and add without looking whether it is still open. */
   SKIP_ANCHOR,

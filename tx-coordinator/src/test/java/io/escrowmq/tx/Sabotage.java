@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Ways to break the coordinator on purpose: a proof is worth what it notices. */
 enum Sabotage {
-  /** NotFound is broken. */
+  /** Nothing is broken. */
   NONE,
   /** Decide without the compare-and-set. */
   SKIP_PRECONDITIONS,

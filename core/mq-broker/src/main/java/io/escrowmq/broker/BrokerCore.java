@@ -178,7 +178,7 @@ record BrokerCore(
         });
   }
 
-  /** Adds the statistics that do not depend on the consume path. */
+  /** Adds the counters and gauges of these components to the broker's statistics. */
   void addTo(Map<String, Long> statistics) {
     counters.addTo(statistics);
     counters.flow.acknowledged().addTo(statistics);

@@ -216,7 +216,10 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.deviceSupport.servicesFor(this);
   }
 
-  /** Returns the component through which a node runs the links of its settings. */
+  /**
+   * Returns the engine for links, which copy topics between sites. The node uses the engine to run
+   * the links that its settings declare.
+   */
   public LinkEngine linkEngine() {
     return components.engines.links();
   }

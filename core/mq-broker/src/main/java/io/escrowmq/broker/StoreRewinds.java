@@ -30,7 +30,10 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
 
   static final String AUDIT_ACTION = "storage.rewind";
 
-  /** Has an empty row for each rewind that a broker has handled. */
+  /**
+   * The table that marks the rewinds that a broker has already handled, with one empty row for
+   * each.
+   */
   private static final String HANDLED = "store-rewinds-handled";
 
   /** Keeps an audit record below its size limit, even with the longest topic names. */

@@ -102,8 +102,8 @@ public final class AuditTrail {
   }
 
   /**
-   * Runs for every decision, so it avoids an intermediate map and appends each field name as one
-   * literal.
+   * Builds the JSON body of a record. The method runs for every decision, so it avoids an
+   * intermediate map and appends each field name as one literal.
    */
   private static String body(
       Event event, Subject subject, DecisionMaker decider, long nowMs, Map<String, Object> more) {

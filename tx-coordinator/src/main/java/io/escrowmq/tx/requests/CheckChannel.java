@@ -53,8 +53,8 @@ public interface CheckChannel {
     record Written(String clientId) implements CheckSendResult {}
 
     /**
-     * Counts as written, and the recipient requests that the next check-back wait for the given
-     * time.
+     * The check-back was delivered, and the recipient has asked to postpone the next one by the
+     * given time. Counts as an attempt.
      */
     record Later(String clientId, Duration after) implements CheckSendResult {}
 

@@ -29,11 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Stores the changes made by operators as rows of the table {@code audit}. The key is an int64 time
- * and an int32 sequence number within this incarnation, both counted down from their maximum so
- * that the newest entry comes first, followed by the int32 incarnation id. The value is one JSON
- * object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages because a full
- * store still accepts rows, together with the deletion that frees space. Thread-safe.
+ * Stores the changes made by operators as rows of the table {@code audit}. A key consists of an
+ * int64 time, an int32 sequence number and the int32 id of this broker start. The time and the
+ * sequence number count down from their maximum, so that the newest entry comes first. The value is
+ * one JSON object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages
+ * because a full store still accepts rows, together with the deletion that frees space.
+ * Thread-safe.
  */
 public final class StoredAuditLog implements AuditLog {
 

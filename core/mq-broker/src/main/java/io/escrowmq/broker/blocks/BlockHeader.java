@@ -66,7 +66,10 @@ public record BlockHeader(
         Bytes.wrap(sorted.toArray()));
   }
 
-  /** Visits every text by which a message is searched or could be compacted. */
+  /**
+   * Passes the message's unique key, ordering key and KEYS to the visitor. Searches and compaction
+   * look messages up by these values.
+   */
   private static void forEachKey(Message message, Consumer<String> visitor) {
     String properties = message.propertiesText();
     MessageProperties.find(properties, MessageProperties.UNIQUE_KEY).ifPresent(visitor);

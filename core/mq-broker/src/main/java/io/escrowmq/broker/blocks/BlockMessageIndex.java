@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 record BlockMessageIndex(Storage engine, BlockQueueRegistry registry, BlockReader reader)
     implements MessageIndex {
 
-  /** The place of a message in the results, which are in descending order. */
+  /**
+   * The sort key of a search result. Results are in descending order, and a continuation token
+   * encodes the key of the last result returned.
+   */
   private record ResultCursor(long timeMs, long position) implements Comparable<ResultCursor> {
 
     static final ResultCursor START = new ResultCursor(Long.MAX_VALUE, Long.MAX_VALUE);

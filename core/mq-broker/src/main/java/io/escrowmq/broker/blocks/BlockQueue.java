@@ -40,7 +40,10 @@ public record BlockQueue(
     return startOffset < endOffset;
   }
 
-  /** Returns the bounds of the blocks and the engine together. */
+  /**
+   * Returns the queue's offset range, given the range that the engine has: the range starts earlier
+   * if the blocks have older messages.
+   */
   QueueBounds extend(QueueBounds engine) {
     return hasOffsets() && startOffset < engine.min()
         ? new QueueBounds(startOffset, engine.max())

@@ -92,7 +92,8 @@ public final class BlockStorage extends DelegatingStorage {
   }
 
   /**
-   * Gives up a queue's blocks if the archive serves all of their messages. Blocks on storage I/O.
+   * Deletes a queue's blocks if all their messages have been uploaded to the archive. Blocks on
+   * storage I/O.
    */
   public void releaseArchived(BlockQueue blocks) {
     QueueId queue = blocks.id();

@@ -29,7 +29,10 @@ import java.util.function.Predicate;
  */
 public final class BlockWriter {
 
-  /** Small batches delay concurrent sends only briefly. */
+  /**
+   * The target size of one write. The size is small, so that concurrent sends do not wait long
+   * behind the write.
+   */
   private static final int BATCH_BYTES = 512 * 1024;
 
   private static final int MAX_REPLACED_BLOCKS = 128;
@@ -68,7 +71,8 @@ public final class BlockWriter {
     // a write with an unknown outcome.
     load();
     if (rowVersion == Mutation.Require.ABSENT) {
-      // This write also waits for the trims that were submitted before the registration.
+      // Write the queue's first summary row. Writes complete in order, so this write also waits for
+      // any trim that was submitted before the queue was registered.
       write(List.of());
     }
   }

@@ -6,7 +6,7 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Tables;
 
 /**
- * How far a queue is compacted.
+ * The progress of compaction in one queue.
  *
  * @param cleanOffset below this offset, every key occurs at most once
  * @param tombstoneHorizon the tombstones below this offset are deleted, or a running round may be

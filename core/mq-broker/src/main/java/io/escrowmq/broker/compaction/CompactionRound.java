@@ -81,7 +81,10 @@ final class CompactionRound {
     foundTombstones = foundTombstones || CompactionPolicy.isTombstone(message);
   }
 
-  /** Applies the map, and returns the number of removed messages. */
+  /**
+   * Removes every message whose key has a newer offset in the map that {@link #mapKeys} built, and
+   * every expired tombstone. Returns the number of removed messages.
+   */
   long removeObsolete(RetentionClock clock) {
     IntPredicate hashes = keys.hashes();
     storage.modify(

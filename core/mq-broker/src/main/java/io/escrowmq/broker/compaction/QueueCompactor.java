@@ -22,7 +22,10 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
   private static final int MIN_DIRTY_PERCENT = 20;
   private static final long SMALL_QUEUE_BYTES = 1 << 20;
 
-  /** The longest time that a dirty message waits for others, after the topic's minimum lag. */
+  /**
+   * The longest time for which compaction is postponed because too few messages are uncompacted.
+   * The time counts from the end of the topic's minimum compaction lag.
+   */
   private static final Duration MAX_DELAY = Duration.ofHours(1);
 
   /**

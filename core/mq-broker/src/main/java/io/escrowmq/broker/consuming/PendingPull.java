@@ -17,7 +17,10 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   /** Whether the client unpacks record batches. */
   final boolean recordBatches;
 
-  /** Mutable because the client may change its subscription while the pull waits. */
+  /**
+   * The filter of the subscription. The field is mutable, because the client may change its
+   * subscription while the pull waits.
+   */
   volatile MessageFilter filter;
 
   /** The offset at which the next read starts. */

@@ -182,13 +182,19 @@ public final class PullService implements ConsumeServices {
     });
   }
 
-  /** A group with a rate limit gets single messages, because whole batches would come in bursts. */
+  /**
+   * Whether the group has a rate limit. Such a group gets single messages, because whole record
+   * batches would exceed the limit in bursts.
+   */
   private boolean isThrottled(PullRequest request) {
     GroupConfig config = registry.table().stored(request.consumerGroup());
     return config != null && config.attributes().containsKey(GroupRateLimiter.ATTRIBUTE);
   }
 
-  /** A broadcasting member keeps its own offsets, so its pulls do not conflict with pops. */
+  /**
+   * Records that the group pulls the topic, in order to detect groups that both pull and pop. A
+   * broadcasting member keeps its own offsets, so its pulls do not count as a conflict with pops.
+   */
   private void recordMode(PullRequest request) {
     ConsumerGroups consumers = registry.consumers();
     String group = request.consumerGroup();

@@ -29,7 +29,8 @@ final class DeviceGroupOffsets implements DeviceGroups {
   }
 
   /**
-   * Synchronized, because a second member that joins at the same time would otherwise skip
+   * Commits the end offsets for a group that has no offsets yet. The method is synchronized,
+   * because a second member that joins at the same time could commit later offsets and skip
    * messages.
    */
   @Override

@@ -31,8 +31,9 @@ final class DeviceMessageBatcher {
   }
 
   /**
-   * The source of a sequence of messages. A refusal is recorded here before any later write is
-   * submitted, whereas the refused message's stage may fail later and on another thread.
+   * The state of one device connection. When a write is refused, the refusal is recorded here
+   * before any later write is submitted, so that the connection's later messages cannot overtake
+   * the refused one. The refused message's own stage fails too late for that purpose.
    */
   static final class Sender {
     private volatile @Nullable BrokerException refusal;
@@ -50,7 +51,9 @@ final class DeviceMessageBatcher {
         && write.message().size() <= MAX_MESSAGE_BYTES;
   }
 
-  /** Throws if an earlier message of the sender was refused. */
+  /**
+   * Adds a message to the next batch. Throws if an earlier message of the same sender was refused.
+   */
   CompletionStage<Boolean> add(Sender sender, AdmittedMessage.MessageWrite write) {
     CompletableFuture<Boolean> stored;
     boolean full;
@@ -68,7 +71,10 @@ final class DeviceMessageBatcher {
     return stored;
   }
 
-  /** Prepares a direct write: flushes, and throws if a message of the sender was refused. */
+  /**
+   * Must be called before a message is written without batching. Submits the collected messages,
+   * and throws if an earlier message of the sender was refused.
+   */
   void flushFor(Sender sender) {
     flush();
     sender.checkNotRefused();

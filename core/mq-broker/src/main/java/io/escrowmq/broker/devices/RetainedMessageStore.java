@@ -105,7 +105,9 @@ final class RetainedMessageStore implements RetainedMessages {
     return BrokerExceptions.translate(() -> tables.scan(prefix, after, limit));
   }
 
-  /** Stored messages are kept even if they exceed the limits. */
+  /**
+   * Adds a path that was loaded from the store to the index, even if the path exceeds the limits.
+   */
   private synchronized void addStored(RetainedPathIndex.PathEntry entry) {
     if (index.find(entry.path) == null) {
       entry.expiryCheckMs = Long.MIN_VALUE;
@@ -119,7 +121,10 @@ final class RetainedMessageStore implements RetainedMessages {
     return ENTRY_BYTES + path.length() * (path.chars().allMatch(it -> it <= 0xFF) ? 1L : 2L);
   }
 
-  /** Begins to make the message the path's retained message. Does not block. */
+  /**
+   * Returns the mutations that store the message as the path's retained message, and reserves the
+   * path in the index. Does not block.
+   */
   PathChange put(String path, String user, Message message, boolean mayExpire) {
     if (message.bodyLength() > maxBodyBytes) {
       throw new BrokerException(
@@ -171,7 +176,7 @@ final class RetainedMessageStore implements RetainedMessages {
     }
   }
 
-  /** Begins to delete the path's retained message. Does not block. */
+  /** Returns the mutations that delete the path's retained message. Does not block. */
   synchronized PathChange delete(String path) {
     RetainedPathIndex.PathEntry entry = index.find(path);
     if (entry == null) {
@@ -188,7 +193,10 @@ final class RetainedMessageStore implements RetainedMessages {
         });
   }
 
-  /** Removes the entry, unless a put has begun since the entry had the given number of puts. */
+  /**
+   * Removes the entry from the index, unless another put has started since the caller read the
+   * counter {@code puts}.
+   */
   private synchronized boolean removeUnlessPut(RetainedPathIndex.PathEntry entry, int puts) {
     if (entry.removed || entry.puts != puts) {
       return false;
@@ -201,7 +209,11 @@ final class RetainedMessageStore implements RetainedMessages {
     return true;
   }
 
-  /** Asks the store whether the path exists, after writes that failed or whose order is unknown. */
+  /**
+   * Checks in the background whether the store still has a message for the path, and removes the
+   * index entry if not. The check is needed after a failed write, and after a put and a delete
+   * whose order is unknown.
+   */
   private synchronized void verifyLater(RetainedPathIndex.PathEntry entry) {
     entry.needsVerification = entry.putsInFlight > 0;
     if (entry.needsVerification || entry.removed) {

@@ -76,8 +76,8 @@ record ExpressionEvaluator(PropertyValues values) {
   }
 
   /**
-   * Not symmetric: a missing left operand yields unknown, and a missing right operand yields false.
-   * If both are missing, the result is true.
+   * Evaluates {@code =}. The operator is not symmetric: a missing left operand yields unknown, and
+   * a missing right operand yields false. If both are missing, the result is true.
    */
   private TruthValue equal(Equal equal) {
     FilterValue left = value(equal.left());
@@ -147,7 +147,10 @@ record ExpressionEvaluator(PropertyValues values) {
         : TruthValue.UNKNOWN;
   }
 
-  /** The result is false, even when negated, if the substring is empty or the value is missing. */
+  /**
+   * Evaluates CONTAINS, STARTSWITH or ENDSWITH. The result is false, even with NOT, if the
+   * substring is empty or the value is missing.
+   */
   private TruthValue substringMatch(SubstringMatch substringMatch) {
     if (substringMatch.text().isEmpty()) {
       return TruthValue.FALSE;

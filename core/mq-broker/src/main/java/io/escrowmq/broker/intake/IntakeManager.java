@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 
-/** Manages the movers of a broker's intake tables. Thread-safe. */
+/**
+ * Runs one {@link IntakeMover} for each intake table, a database table into which applications
+ * insert the messages to send. Thread-safe.
+ */
 public final class IntakeManager implements AutoCloseable {
 
   /** The total time to wait for all movers to stop. */

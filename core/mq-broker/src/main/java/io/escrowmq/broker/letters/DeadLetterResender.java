@@ -63,9 +63,10 @@ record DeadLetterResender(
   }
 
   /**
-   * Returns the group as the target if it reads its retry topic, and the original topic otherwise.
-   * Online members declare the retry topic in their subscriptions. If no member is online, a
-   * committed offset in the retry topic shows that the group reads it.
+   * Returns the destination of resent dead letters: the group's retry topic if the group reads that
+   * topic, and otherwise the original topic. Online members declare the retry topic in their
+   * subscriptions. If no member is online, a committed offset in the retry topic shows that the
+   * group reads it.
    */
   @Override
   public Target target(String consumerGroup) {

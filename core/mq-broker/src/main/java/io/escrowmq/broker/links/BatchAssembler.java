@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fills one link batch, and gives each queue a share of the batch's capacity. Short backlogs come
- * first, so that an urgent message does not wait behind the backlog of another queue. For use by
- * one request.
+ * Builds one batch of messages for another site, and divides the batch's capacity among the queues
+ * that have messages to copy. Short backlogs come first, so that an urgent message does not wait
+ * behind the backlog of another queue. For use by one request.
  */
 final class BatchAssembler {
 
@@ -50,8 +50,8 @@ final class BatchAssembler {
 
   LinkBatch assemble(List<Backlog> backlogs, int sequence) {
     List<Backlog> order = new ArrayList<>(backlogs);
-    // The queues take turns at being first, because only the first message of a batch may exceed
-    // the size limit.
+    // Rotate which queue comes first. Only the first message of a batch may exceed the size limit,
+    // so a queue with a very large message would otherwise never advance.
     Backlog first = order.remove(sequence % order.size());
     order.sort(Comparator.comparingLong(it -> it.bounds().sizeFrom(it.from())));
     order.addFirst(first);
@@ -101,8 +101,8 @@ final class BatchAssembler {
   }
 
   /**
-   * Counts the offsets in a compaction gap that may have held tombstones which the receiving site
-   * has missed.
+   * Counts the offsets between {@code from} and {@code to} at which compaction may have removed a
+   * tombstone before the receiving site copied it.
    */
   private void countCompacted(Backlog backlog, long from, long to) {
     if (from < to) {

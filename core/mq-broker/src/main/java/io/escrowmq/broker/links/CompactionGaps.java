@@ -14,7 +14,7 @@ record CompactionGaps(LinkDependencies dependencies, String site) {
 
   private static final String TABLE = "link-clean-offsets";
 
-  /** Records how far a newly linked queue is compacted. */
+  /** Stores the offset up to which a queue was already compacted when the site began to copy it. */
   void onLinked(QueueId queue) {
     long cleanOffset = offsetsOf(queue).cleanOffset();
     if (cleanOffset != cleanOffsetWhenLinked(queue)) {

@@ -62,7 +62,10 @@ record ForkVerifier(LinkDependencies dependencies) {
     return Optional.ofNullable(last);
   }
 
-  /** At the receiver: returns the resumed position, or stops the queue at its old position. */
+  /**
+   * Runs at the receiver. Returns {@code resumed} if the receiver has the source's last message
+   * before the fork offset, and otherwise {@code old} in the state DIVERGED.
+   */
   LinkPosition verify(LinkPosition old, LinkPosition resumed, SourceDescription source) {
     ForkMessage expected = source.forkMessages().get(old.source());
     return expected == null || isStored(old.target().queue().topic(), expected)

@@ -43,7 +43,10 @@ final class IncarnationLog {
     return id;
   }
 
-  /** Must run before the broker appends any message. A broker without links writes nothing. */
+  /**
+   * Records the end offsets of the linked queues, given the queue count of each topic. Must run
+   * before the broker appends any message. A broker without links writes nothing.
+   */
   synchronized void start(Map<String, Integer> queueCounts) {
     queueCounts.forEach((topic, queues) ->
         endsAtStart.put(

@@ -61,7 +61,8 @@ public final class LinkEngine {
   }
 
   /**
-   * Loads the rows and records this incarnation. Must run before the broker appends any message.
+   * Loads the stored state of all links, and records this start of the broker. Must run before the
+   * broker appends any message.
    */
   public void start() {
     source.incarnations().start(source.outbound().load());
@@ -171,7 +172,8 @@ public final class LinkEngine {
   }
 
   /**
-   * Wraps the readers, so that retention also keeps the messages that links have not copied yet.
+   * Extends the consumers' positions with those of links, so that retention also keeps the messages
+   * that another site has not copied yet.
    */
   public QueueReaders withUncopiedMessages(QueueReaders readers) {
     return new LinkRetentionGuard(readers, source.outbound());

@@ -28,7 +28,10 @@ final class LinkProperties {
         .isPresent();
   }
 
-  /** Returns the sites that the message has left, including the sending site. */
+  /**
+   * Returns the comma-separated list of the sites that the message has passed through, with the
+   * sending site appended.
+   */
   static String via(String properties, String site) {
     return MessageProperties.find(properties, PropertyNames.LINK_VIA)
         .map(via -> via + "," + site)
@@ -62,7 +65,10 @@ final class LinkProperties {
     return MessageProperties.find(properties, MessageProperties.TAGS).orElse("");
   }
 
-  /** Adds to the time for which the message has waited at earlier sites. */
+  /**
+   * Adds the time that the message spent on this broker to the property with its total waiting
+   * time, from which the receiver computes the message's expiry.
+   */
   static String withWaitingTime(String properties, long waitedMs) {
     return MessageProperties.set(
         properties,

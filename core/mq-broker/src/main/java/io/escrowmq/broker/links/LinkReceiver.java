@@ -58,7 +58,10 @@ final class LinkReceiver {
     return store.lastKnown();
   }
 
-  /** Whether a source with a replaced history has tried to connect recently. */
+  /**
+   * Whether a source was refused in the last 15 minutes because another store has replaced it under
+   * the same site name.
+   */
   boolean hasConflict() {
     RefusedSource last = refused;
     return last != null && dependencies.steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;

@@ -184,7 +184,10 @@ record LinkSource(
     }
   }
 
-  /** Checks the permissions on each call, because a site may lose a permission during a wait. */
+  /**
+   * Returns the requested queues that have messages to copy. Every call checks the permissions,
+   * because a site may lose a permission while its read waits.
+   */
   private List<BatchAssembler.Backlog> backlogs(
       LinkPeer peer, ReadRequest request, boolean acknowledge) {
     dependencies.checkOpen();

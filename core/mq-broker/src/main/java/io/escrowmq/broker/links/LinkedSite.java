@@ -51,7 +51,9 @@ final class LinkedSite {
     return name;
   }
 
-  /** False for a removed site, of which only the positions remain. */
+  /**
+   * Whether operators see the site. False after the site was removed and only its positions remain.
+   */
   boolean isListed() {
     return listed || connector != null;
   }
@@ -65,7 +67,7 @@ final class LinkedSite {
     return connector().map(ConnectorState::isConnected).orElse(last != null && last.isOpen());
   }
 
-  /** Present if this server opens the connections. */
+  /** Returns the state of the connections to the site; empty if the other site opens them. */
   Optional<ConnectorState> connector() {
     return Optional.ofNullable(connector);
   }

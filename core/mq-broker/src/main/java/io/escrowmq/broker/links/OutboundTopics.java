@@ -70,7 +70,10 @@ final class OutboundTopics {
     return bySite.computeIfAbsent(site, _ -> new ConcurrentHashMap<>());
   }
 
-  /** Protects exactly these topics from retention, by receiving site. */
+  /**
+   * Sets, for each receiving site, the topics whose messages retention must keep until the site has
+   * copied them. All other topics lose that protection.
+   */
   void guard(Map<String, List<String>> topicsBySite) {
     Set<String> before =
         bySite.keySet().stream().filter(this::isGuarded).collect(Collectors.toSet());

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The receiver's rows for one source broker, with a cache. Every write requires and renews the
- * version of the session row, so a write whose outcome was unknown cannot be applied twice. Writers
- * must hold one lock; {@link #lastKnown} needs none.
+ * Stores and caches how far this broker has copied the queues of one source broker. Every write
+ * requires and renews the version of the session row, so a write whose outcome was unknown cannot
+ * be applied twice. Writers must hold one lock; {@link #lastKnown} needs none.
  */
 final class PositionStore {
 
@@ -31,7 +31,7 @@ final class PositionStore {
   private volatile Snapshot snapshot;
   private boolean uncertain;
 
-  /** The rows at one version of the session row. */
+  /** The stored state that belongs to one version of the session row. */
   record Snapshot(
       long version, long sessionId, SourceHistory history, Map<QueueId, LinkPosition> positions) {}
 

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 public final class RebalanceNotifier {
 
   /**
-   * The time without changes after which a group is notified. It uses up part of {@link
-   * QueueHandovers#HANDOVER_TIMEOUT}, a new queue owner's wait for the previous owner.
+   * The time without changes after which a group is notified. This period must be well below {@link
+   * QueueHandovers#HANDOVER_TIMEOUT}, because a queue's previous owner releases the queue only
+   * after the notification.
    */
   public static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 

@@ -12,9 +12,9 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * Stores the start offsets of a new group that consumes only new messages. Without them, a client
- * with no offset queries the end of the queue and starts there, so a restart before its first
- * commit skips the messages stored since that query. This class stores the end offset once, at the
+ * Stores the start offsets of a new group that consumes only new messages. A client without an
+ * offset starts at the current end of the queue. If that client restarted before its first commit,
+ * it would start at the new end and skip messages. This class stores the end offset once, at the
  * first heartbeat. Queues from which no message has been deleted need no start offset, because
  * groups start there at 0.
  */

@@ -58,10 +58,9 @@ public final class PropertyScan {
   }
 
   /**
-   * Scans the properties of a message sent by the given producer group. A message that names
-   * another producer group and also the topic in which it was held has already been committed and
-   * delivered, and is being forwarded with all its properties. Such a message is not treated as a
-   * half message.
+   * Scans the properties of a message that the given producer group has sent. A consumer may
+   * forward a committed transactional message with all its properties. Such a message names another
+   * producer group and has REAL_TOPIC, and is not treated as a half message.
    */
   public static PropertyScan sentBy(String producerGroup, String text) {
     PropertyScan scan = new PropertyScan(text);

@@ -56,8 +56,8 @@ public final class StoredProperties {
   }
 
   /**
-   * Whether {@link #of} would remove nothing from the text, and the result is certain to be within
-   * the size limit.
+   * Whether {@link #of} would only append properties to the text, without removing any, and the
+   * result is certain to be within the size limit.
    */
   public boolean isOnlyExtended(String text, PropertyScan scan) {
     int maxChars = text.length() + UNIQUE_KEY_PROPERTY_CHARS + common.length();

@@ -22,9 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RewindGuard {
 
   /**
-   * How long after the broker's start a consumer without a stored offset is corrected, if the lost
-   * offsets are not known exactly. Such a consumer cannot be told from one that starts at the end
-   * of the queue.
+   * The period after the broker's start in which a consumer without a stored offset is moved back,
+   * if the lost offsets are not known exactly. Later, such a consumer is assumed to have started at
+   * the end of the queue on purpose.
    */
   static final Duration RECONNECT_PERIOD = Duration.ofMinutes(15);
 

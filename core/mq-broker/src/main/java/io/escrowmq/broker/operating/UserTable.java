@@ -38,7 +38,10 @@ public final class UserTable {
   private static final Logger LOG = LoggerFactory.getLogger(UserTable.class);
   private static final int ROWS_PER_BATCH = 250;
 
-  /** Replaces the key id of a row that cannot be decrypted. Such a row is never rewritten. */
+  /**
+   * The placeholder for the key id of a row that cannot be decrypted. Such a row is never
+   * rewritten.
+   */
   private static final String UNREADABLE = "unreadable";
 
   private final Storage storage;
@@ -166,7 +169,10 @@ public final class UserTable {
     }
   }
 
-  /** Returns false if a row changed concurrently, as after a write with an unknown outcome. */
+  /**
+   * Rewrites every row that is not stored with the active key. Returns false if a row changed
+   * concurrently, which can happen after a write with an unknown outcome.
+   */
   private boolean rewriteAll() {
     String target = reading.keys().active().id();
     List<TableRow> rows = TableScan.all(storage.tables(), UserCodec.TABLE);
@@ -225,7 +231,10 @@ public final class UserTable {
     return true;
   }
 
-  /** Adds the numbers of users whose rows need attention. Does not block. */
+  /**
+   * Adds the numbers of users whose secrets are unencrypted, unreadable or encrypted with an old
+   * key. Does not block.
+   */
   public void addTo(Map<String, Long> statistics) {
     KeyRingSource.Reading current = reading;
     String active = current.keys().active().id();

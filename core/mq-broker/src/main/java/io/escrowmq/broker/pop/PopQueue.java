@@ -76,7 +76,10 @@ final class PopQueue {
     CompletionStage<Boolean> _ = submit(it -> it.onOffsetChanged(offset));
   }
 
-  /** The queue's state and the operations on it. Used by one thread at a time. */
+  /**
+   * The operations on the queue's POP state. The {@link GroupCommitExecutor} runs several of them,
+   * then writes their changes in one batch. Used by one thread at a time.
+   */
   final class Round implements GroupCommitExecutor.Round {
 
     private final PopStateWriter writer;
@@ -102,7 +105,7 @@ final class PopQueue {
       }
       PopPlan plan = reader.plan(state, request, now);
       apply(state, plan);
-      // Dead letters used up the request's capacity, so plan again. This terminates because each
+      // Every selected message became a dead letter, so select again. The loop ends, because each
       // iteration leaves fewer messages that can become dead letters.
       while (plan.messages.isEmpty() && !plan.deadLetters.isEmpty() && hasRoom()) {
         plan.close();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class PopStateWriter {
 
   /**
-   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more
-   * request can add.
+   * The number of changes at which a batch accepts no further request. The limit leaves room below
+   * {@link WriteBatch#MAX_MUTATIONS} for the changes of the last request.
    */
   private static final int MAX_CHANGES = 1_000;
 

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.pop;
 
 /**
- * The counts of one round, which are added to the counters once the round is written. Not
- * thread-safe.
+ * The message counts of the POP requests that share one write. They are added to {@link
+ * PopCounters} when that write has succeeded. Not thread-safe.
  */
 final class RoundCounts {
 

@@ -37,8 +37,9 @@ final class RateQuota {
   private static final int READS_PER_SECOND = 10;
 
   /**
-   * The number of shares into which one second's quota is divided for each open read. Concurrent
-   * reads therefore get half a second's quota in total, so that their debt causes no refusal.
+   * One read may use one second's quota divided by this factor and by the number of open reads. All
+   * concurrent reads together then use at most half a second's quota, which is too little to get a
+   * request refused.
    */
   private static final int SHARES_PER_READ = 2;
 
@@ -70,7 +71,10 @@ final class RateQuota {
     refusingUntilMs = Long.MIN_VALUE;
   }
 
-  /** Returns the milliseconds until the debt is repaid, and counts a delay if there is a debt. */
+  /**
+   * Like {@link #debtMs}, but also counts a delayed request in the statistics if the result is
+   * positive.
+   */
   synchronized long delayMs() {
     long debtMs = debtMs();
     if (debtMs > 0) {
@@ -85,15 +89,15 @@ final class RateQuota {
     return Math.max(messages.debtMs(usedNanos), bytes.debtMs(usedNanos));
   }
 
-  /** Whether the debt is too large for a further request. */
+  /** Whether a further request would have to wait longer than {@link #MAX_DELAY_MS}. */
   boolean isExhausted() {
     return debtMs() > MAX_DELAY_MS;
   }
 
   /**
    * Whether to refuse a send. After one refusal, all sends are refused until the delayed refusal
-   * has been sent to the client; otherwise later sends would overtake the refused one. The debt
-   * lasts longer than that period, so no quota is wasted.
+   * has been sent to the client; otherwise later sends would overtake the refused one. No quota is
+   * wasted, because the token balance stays negative for longer than that period.
    */
   synchronized boolean refusesSend() {
     long nowMs = time.steadyMs();
@@ -178,8 +182,8 @@ final class RateQuota {
   }
 
   /**
-   * Returns the number of tokens that one read may use. The share grows with the unused tokens,
-   * because a reader with slow round trips could otherwise not reach its quota.
+   * Returns the number of tokens that one read may use. The number grows with the bucket's unused
+   * tokens, because a reader with slow round trips could otherwise not reach its quota.
    */
   private long share(TokenBucket bucket) {
     int shares = SHARES_PER_READ * Math.max(1, openReads);

@@ -94,8 +94,8 @@ final class RequestThrottler implements AutoCloseable {
   }
 
   /**
-   * Runs a read that shares the quota with the other open reads. A read is charged only after its
-   * end.
+   * Runs a read, and counts it as open until it completes. A read is charged only when it
+   * completes, so the quota limits the size of each read by the number of open reads.
    */
   static <T> CompletionStage<T> sharedRead(RateQuota quota, Supplier<CompletionStage<T>> read) {
     quota.openRead();
@@ -105,7 +105,8 @@ final class RequestThrottler implements AutoCloseable {
   }
 
   /**
-   * Starts a read once the debt is repaid, or refuses the read when its wait time is over.
+   * Starts a read once the quota's token balance is no longer negative. Refuses the read if that
+   * takes longer than the read may wait.
    *
    * @param read receives the remaining wait time in milliseconds; may block
    */
@@ -124,8 +125,8 @@ final class RequestThrottler implements AutoCloseable {
     return BrokerExceptions.unwrapped(
         after(delayMs)
             .thenComposeAsync(
-                // A reader that has waited for the whole debt proceeds even if there is new debt,
-                // so that readers take turns.
+                // A reader that has waited its full delay proceeds even if other readers have taken
+                // tokens meanwhile. Otherwise it could starve.
                 _ ->
                     delayMs >= debtMs
                         ? read.apply(remainingMs)

@@ -22,7 +22,10 @@ import java.util.function.Function;
 record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestThrottler throttler)
     implements ConsumeServices {
 
-  /** A pull without a byte limit gets the broker's own limit, which a quota must not raise. */
+  /**
+   * The size of a pull that sets no byte limit. The limit from a quota is applied to such a pull
+   * only if it is smaller.
+   */
   private static final int MAX_IMPLICIT_PULL_BYTES = BrokerSettings.Limits.DEFAULT.pullBytes();
 
   @Override

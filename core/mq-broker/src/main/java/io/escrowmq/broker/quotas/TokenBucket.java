@@ -40,7 +40,10 @@ final class TokenBucket {
     return limit != QuotaLimits.UNLIMITED;
   }
 
-  /** A new limit cancels the debt, which could take hours to repay at a lower rate. */
+  /**
+   * Sets the rate. A changed rate refills the bucket, because a negative balance could take hours
+   * to repay at a lower rate.
+   */
   void setLimit(long perSecond) {
     if (perSecond != limit) {
       limit = perSecond;

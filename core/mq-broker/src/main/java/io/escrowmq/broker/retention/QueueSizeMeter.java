@@ -51,7 +51,7 @@ record QueueSizeMeter(MessageLog log) {
     return new Estimate(spans, exact);
   }
 
-  /** Spans, which are exact if the samples covered all messages. */
+  /** The estimated sizes of a range. {@code exact} is true if the samples covered all messages. */
   record Estimate(List<SizeSpan> spans, boolean exact) {}
 
   private boolean sampleInto(List<SizeSpan> spans, QueueId queue, QueueBounds range, int samples) {

@@ -12,8 +12,8 @@ import java.util.PriorityQueue;
 
 /**
  * Chooses the messages that a topic's size limit deletes: the oldest of all queues, as long as the
- * remaining messages still fill the limit. Whole spans are skipped without reading them, and only
- * the last span of each queue is read. Single-use; blocks.
+ * remaining messages still fill the limit. The planner uses the measured sizes of offset ranges
+ * ({@link SizeSpan}), and reads single messages only near the cut-off. Single-use; blocks.
  */
 final class SizeLimitPlanner {
 
@@ -86,7 +86,10 @@ final class SizeLimitPlanner {
     return newMinOffsets;
   }
 
-  /** Approximates {@link #plan} without reading: each queue loses the same share of a span. */
+  /**
+   * Approximates {@link #plan} without reading: each queue loses the same fraction of its oldest
+   * remaining span.
+   */
   Map<QueueId, Long> estimate() {
     double share = (double) excessBytes() / Math.max(1, firstSpanBytes);
     for (RemainingSpans it : queues) {

@@ -47,7 +47,7 @@ public final class TopicCleaner {
   private final TimeSource time;
   private final QueueCompactor compactor;
 
-  /** The queues in the order of their next rounds, which continues from one pass to the next. */
+  /** The queues that wait for compaction, in order. The order is kept from one pass to the next. */
   private final SequencedSet<QueueId> waiting = new LinkedHashSet<>();
 
   private final Set<String> failedInPass = new HashSet<>();
@@ -89,7 +89,10 @@ public final class TopicCleaner {
     failedInPass.clear();
   }
 
-  /** One damaged queue must not stop the compaction and retention of the others. */
+  /**
+   * Runs a task, and logs its failure instead of throwing it, so that one damaged queue does not
+   * stop the compaction and retention of the others.
+   */
   private void runIsolated(String description, Runnable task) {
     try {
       task.run();

@@ -271,7 +271,10 @@ public record UnreadMessageTracker(
     return messages;
   }
 
-  /** Returns 0 while the archive cannot be read, so that other topics are still reported. */
+  /**
+   * Returns the first offset stored at or after the time. Returns 0 while the archive cannot be
+   * read, so that the report still covers the other topics.
+   */
   private long firstOffsetSince(QueueId queue, long timeMs) {
     try {
       return TopicRetention.firstOffsetSince(storage.log(), queue, timeMs);

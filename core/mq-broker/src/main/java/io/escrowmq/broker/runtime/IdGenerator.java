@@ -20,7 +20,10 @@ public final class IdGenerator {
    */
   private static final int RETRY_MARK = 1 << 30;
 
-  /** Set in the same way for a message that was sent with an idempotency key. */
+  /**
+   * Set in the copy number of the hold id of a message with an idempotency key, so that a recall
+   * handle never matches that message.
+   */
   private static final int KEY_MARK = 1 << 29;
 
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -32,8 +35,8 @@ public final class IdGenerator {
   private final AtomicLong counter;
 
   /**
-   * Separate from the id counter: if that advanced twice per message, round-robin would reach only
-   * every second queue.
+   * The counter for round-robin choices. It is separate from the id counter: a shared counter would
+   * advance twice per message, so round-robin would reach only every second queue.
    */
   private final AtomicLong roundRobinCounter = new AtomicLong();
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SenderContentionDetector {
 
-  /** How long the broker counts as shared after a send of another client. */
+  /** How long {@link #hasOtherSenders} returns true after another client has sent a message. */
   static final long SHARED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**

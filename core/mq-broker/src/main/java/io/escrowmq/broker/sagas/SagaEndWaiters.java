@@ -9,8 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The requests that wait for the end of a saga. The limits of the connections bound their number.
- * Thread-safe.
+ * The requests that wait for the end of a saga. Their number needs no limit here, because
+ * connections limit their requests. Thread-safe.
  */
 final class SagaEndWaiters {
   private final Map<String, List<Waiter>> waiters = new HashMap<>();

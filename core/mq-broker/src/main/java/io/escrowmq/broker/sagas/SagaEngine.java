@@ -255,8 +255,8 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /**
-   * Reloads the state after a write barrier, because a batch with an unknown outcome may still be
-   * in flight.
+   * Reloads the engine's state from the store. First writes a batch that changes nothing and waits
+   * for it, because an earlier batch with an unknown outcome may still be in flight.
    */
   private void load() {
     long storeMs = StoreWrites.atomic(dependencies.storage(), SagaTables.barrier()).storeTimeMs();
@@ -293,9 +293,9 @@ public final class SagaEngine implements AutoCloseable {
           batch.readUntil(++next);
         }
       }
-      // Once all events are processed, fire the timers that are due now. The call above fires none
-      // while the wall clock is behind the store's time, because the age of an event is then
-      // unknown.
+      // Once all events are processed, fire the timers that are due now. The first call of
+      // fireTimers is skipped while the wall clock is behind the store's time, because the age of
+      // an event is then unknown.
       if (!fired && next >= events.bounds().max()) {
         fired = fireTimers(batch, batch.time.timerMs());
       }

@@ -35,8 +35,8 @@ public record DelayedMessageWriter(
     BrokerCounters counters) {
 
   /**
-   * The number of copies of one message with the same delivery time, or of retries of one message,
-   * that have derivable hold ids.
+   * The number of holds of one message whose ids are derived from the message, and can therefore be
+   * recalled or traced. Further holds of that message get random ids.
    */
   public static final int RECALLABLE_COPIES = 8;
 

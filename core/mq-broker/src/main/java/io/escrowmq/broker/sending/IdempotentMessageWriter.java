@@ -107,7 +107,10 @@ public record IdempotentMessageWriter(
     return CompletableFuture.completedStage(new SentOnce.Stored(receipt, false));
   }
 
-  /** Determines whether an id that is already taken belongs to this same message. */
+  /**
+   * Checks whether the message that already has the hold id is the resent message, or a different
+   * message with the same idempotency key.
+   */
   private CompletionStage<SentOnce> compare(HoldId id, Message resent) {
     return CompletableFuture.supplyAsync(
         () -> {

@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores an operator's messages. The writes are submitted without waiting for each other, so that
- * they share syncs. The audit record is durable before the first write, so no message lacks one.
+ * Stores the messages that an operator sends through the console or the command line. The writes
+ * are submitted without waiting for each other, so that they share syncs. The audit record is
+ * durable before the first write, so no message lacks one.
  */
 record ManualSender(SendServices sending, AuditLog audit) implements ManualSends {
 

@@ -89,8 +89,9 @@ public final class SendService implements SendServices {
   }
 
   /**
-   * Messages share a write only in an engine that stores record batches. Such an engine treats
-   * messages as bytes; a database may reject one row, which would fail the other messages too.
+   * Returns a pipeline whose sends share one write, if the engine stores record batches. Such an
+   * engine treats messages as bytes. Other engines get one write for each send, because a database
+   * may reject one row, which would fail the other messages too.
    */
   @Override
   public SendPipeline pipeline() {

@@ -236,8 +236,9 @@ public record BrokerSettings(
   }
 
   /**
-   * A separate class, because a nested record that called the outer class would trigger the outer
-   * class's initialization before the record's own defaults exist.
+   * Validates numbers for the nested records. The method is not in {@link BrokerSettings}, because
+   * calling it there would initialize {@code BrokerSettings.DEFAULT} before the nested records' own
+   * defaults exist.
    */
   private static final class Positive {
     static void require(String setting, long value) {

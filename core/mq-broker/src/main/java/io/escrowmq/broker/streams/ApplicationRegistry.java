@@ -136,7 +136,8 @@ final class ApplicationRegistry {
   }
 
   /**
-   * Returns the rows of the tasks of the new inputs that are not read from their oldest message.
+   * Returns the initial task rows for the newly added input topics that have a start time. An input
+   * that is read from its oldest message needs no row.
    */
   private List<TaskRow> startedTasks(
       Optional<ApplicationState> before, ApplicationRow row, Open.Definition definition) {
@@ -255,7 +256,8 @@ final class ApplicationRegistry {
   }
 
   /**
-   * Deletes the tasks first, because an in-flight commit cannot be applied without its task row.
+   * Deletes all data of an application. The task rows go first, because a commit that is still in
+   * flight cannot be applied without its task row.
    */
   private void deleteData(ApplicationRow row) {
     dependencies.tables().deleteAll(StreamTables.TASKS, row.name());

@@ -54,8 +54,8 @@ final class FetchWaiters {
   }
 
   /**
-   * Registers a request. {@code idle} is true if its instance has no event that waits for other
-   * instances.
+   * Registers a request that waits for the queues. {@code idle} is true if the requesting instance
+   * is not waiting for the watermarks of other instances.
    */
   Waiter begin(String application, Set<QueueId> queues, boolean idle) {
     if (waiters.size() >= MAX_WAITING) {

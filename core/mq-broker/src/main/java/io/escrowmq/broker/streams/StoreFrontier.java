@@ -30,7 +30,7 @@ final class StoreFrontier {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Frontier last = new Frontier(0, Long.MIN_VALUE, Long.MIN_VALUE / 2);
 
-  /** The count of barriers that have begun. */
+  /** The number of {@link #BARRIER} writes that have been started. */
   private volatile long begun;
 
   private record Frontier(long number, long timeMs, long steadyMs) {}
@@ -58,8 +58,8 @@ final class StoreFrontier {
   }
 
   /**
-   * Once a batch has its receipt, all earlier batches are visible, and later batches get a later
-   * store time.
+   * Determines a new frontier by writing a batch that changes nothing. Once that batch completes,
+   * all earlier batches are visible, and later batches get a later store time.
    */
   private Frontier barrier(long number) {
     begun = number;

@@ -317,8 +317,9 @@ public final class StreamEngine implements StreamServices {
   }
 
   /**
-   * Assigns a new epoch to each task that the member does not already hold in exactly its stored
-   * state.
+   * Returns the rows of the tasks that are assigned to a member. A task gets a new epoch, which
+   * fences its former owner, unless the member already runs the task at its stored epoch and
+   * commit.
    */
   private List<TaskRow> acquireTasks(
       ApplicationState application, List<TaskName> names, Set<Take.Held> held) {

@@ -54,8 +54,8 @@ public final class TopicManager implements TopicServices {
       new TopicConfig(AuditTrail.QUEUE.topic(), 1, 1, TopicConfig.READ, 0, false, Map.of());
 
   /**
-   * The attribute distinguishes the saga topic from an application topic of the same name that
-   * predates sagas.
+   * The configuration of the saga topic. The attribute distinguishes this topic from an application
+   * topic of the same name that was created before sagas existed.
    */
   private static final TopicConfig SAGA_TOPIC =
       new TopicConfig(
@@ -131,7 +131,11 @@ public final class TopicManager implements TopicServices {
     return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
   }
 
-  /** Makes the engine's retention wait for the broker after every start. Blocks. */
+  /**
+   * Stores the marker that suspends the engine's retention after each start until the broker has
+   * registered its readers. The engine could otherwise delete messages that a topic's own policy
+   * keeps. Blocks.
+   */
   public void requireRetentionGuard() {
     if (storage.tables().get(RetentionGuard.TABLE, Bytes.utf8(RETENTION_GUARD)).isEmpty()) {
       StoreWrites.atomic(storage, RetentionGuard.require(RETENTION_GUARD));

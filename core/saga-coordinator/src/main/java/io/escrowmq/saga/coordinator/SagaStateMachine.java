@@ -250,8 +250,8 @@ public final class SagaStateMachine {
 
   /**
    * Extends a time limit so that services have time to reply after the broker starts. The store may
-   * be a backup of a saga that has since advanced, and undoing only the steps that the backup knows
-   * would leave the later steps in effect.
+   * have been restored from a backup in which the saga is less advanced than in reality. An
+   * immediate timeout would undo only the steps in the backup, and leave the later steps in effect.
    */
   private void allowForOutage(StepProgress step, long servingSinceMs) {
     long earliestMs = servingSinceMs + Math.min(step.limitMs(), MAX_GRACE_MS);

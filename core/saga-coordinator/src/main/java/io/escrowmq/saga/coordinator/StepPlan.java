@@ -10,8 +10,9 @@ package io.escrowmq.saga.coordinator;
  */
 public record StepPlan(String name, int stage, Place place, boolean composed, long withinMs) {
   /**
-   * A step's position relative to the pivot. In a saga without a pivot, all steps are before it.
-   * The names are stored, and must not change.
+   * A step's position relative to the pivot, the step after whose success the saga can no longer be
+   * compensated. In a saga without a pivot, all steps are before it. The names are stored, and must
+   * not change.
    */
   public enum Place {
     BEFORE_PIVOT,

@@ -14,7 +14,10 @@ final class StepProgress {
   final Set<Mark> marks = EnumSet.noneOf(Mark.class);
   StepState state;
 
-  /** When the step's current action was first requested. Composing counts as part of doing. */
+  /**
+   * When the step's current action was first requested. The time for composing the command counts
+   * toward the step's time limit.
+   */
   long sinceMs;
 
   /** When the current command is sent again. */
@@ -45,7 +48,10 @@ final class StepProgress {
     CONTRADICTED,
     /** The step's service has announced a later reply, so the command is not sent again. */
     PENDING,
-    /** The step has been pending, so the longest time limit replaces its default limit. */
+    /**
+     * The service has announced a later reply at least once, so the maximum time limit replaces the
+     * step's default limit.
+     */
     EXTENDED
   }
 

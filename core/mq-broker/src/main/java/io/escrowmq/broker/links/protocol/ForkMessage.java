@@ -5,7 +5,9 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Message;
 
 /**
- * Identifies a message that the receiver must have before its position goes back to a fork offset.
+ * Identifies the source's last message before a fork offset, which is the queue's end when the
+ * source restarted after losing writes. The link resumes at that offset only if the receiver has
+ * this message.
  *
  * @param hash as in a {@link MessageFingerprint}
  */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The messages that cross a link in one request.
+ * The messages that one request copies from one site to another.
  *
  * @param hasMore whether the source had more messages than fit into the batch
  * @param compacted for each queue, the number of offsets without a record that may have had

@@ -19,7 +19,10 @@ public final class LinkLimits {
   /** The maximum number of links that one message can cross. */
   public static final int MAX_HOPS = 8;
 
-  /** The number of incarnations that are kept in addition to the first. */
+  /**
+   * The number of starts of a source broker that are remembered, in addition to the entry that
+   * identifies its store.
+   */
   public static final int MAX_INCARNATIONS = 256;
 
   public static final int MAX_BATCH_QUEUES = 500;

@@ -7,7 +7,8 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.zip.CRC32;
 
 /**
- * Identifies the last message that a link has passed, to detect a source that has changed since.
+ * The offset and hash of the last message that a link has processed in a queue. A different message
+ * at that offset shows that the source's store was replaced or restored.
  */
 public record MessageFingerprint(long offset, int hash) {
 

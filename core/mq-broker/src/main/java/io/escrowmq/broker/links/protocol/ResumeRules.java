@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides where a link resumes copying a queue. The rule takes the source's first incarnation after
- * the last one that both sides know. Copying resumes at the queue's end offset at the start of that
- * incarnation, or at the receiver's position if that is lower. If the rule cannot be applied, the
+ * Decides where a link resumes copying a queue. The source and the receiver both keep the list of
+ * the source's starts (incarnations). The first start after the last one that both know is the
+ * point at which the source may have lost messages. Copying resumes at the queue's end offset at
+ * that start, or at the receiver's position if that is lower. If that offset was not recorded, the
  * message fingerprint must confirm the position.
  */
 public final class ResumeRules {

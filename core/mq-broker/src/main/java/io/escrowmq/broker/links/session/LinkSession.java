@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Copies along one route, with one batch in flight. After any failure the caller opens a new
- * session, which takes its positions from the receiver. Not thread-safe.
+ * Copies messages from one source broker to one receiving broker, with one batch in flight. After
+ * any failure the caller opens a new session, which takes its positions from the receiver. Not
+ * thread-safe.
  */
 public final class LinkSession {
 
