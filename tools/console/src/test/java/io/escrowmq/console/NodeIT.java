@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** What takes Node.js: the types, which are written as JSDoc, and scripts that need no browser. */
+/** Runs the checks that need Node.js: the JSDoc type check, and tests without a browser. */
 final class NodeIT {
 
   private static final Path NODE = Path.of("src", "test", "node");
