@@ -40,7 +40,8 @@ public abstract class DelegatingStorage implements Storage {
    * Writes a batch atomically with additional rows that the wrapping store keeps for itself. The
    * receipt has no outcomes for the additional rows.
    *
-   * @param onApplied runs before the returned stage completes, if the batch was applied
+   * @param onApplied runs before the returned stage completes, if the batch was applied; an
+   *     exception from it fails the stage
    */
   protected final CompletionStage<WriteReceipt> writeWithRows(
       WriteBatch batch, List<? extends Mutation> rows, Runnable onApplied) {
@@ -57,14 +58,18 @@ public abstract class DelegatingStorage implements Storage {
                 result.completeExceptionally(failure);
                 return;
               }
-              if (receipt.applied()) {
-                onApplied.run();
+              try {
+                if (receipt.applied()) {
+                  onApplied.run();
+                }
+                result.complete(
+                    new WriteReceipt(
+                        receipt.applied(),
+                        receipt.storeTimeMs(),
+                        receipt.outcomes().subList(0, batch.mutations().size())));
+              } catch (RuntimeException e) {
+                result.completeExceptionally(e);
               }
-              result.complete(
-                  new WriteReceipt(
-                      receipt.applied(),
-                      receipt.storeTimeMs(),
-                      receipt.outcomes().subList(0, batch.mutations().size())));
             });
     return result;
   }
