@@ -805,6 +805,14 @@
           <version>3.11.0</version>
           <configuration>
             <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+                <!-- These match only in the root project: folders that modules share, and modules outside the default build. -->
+                <include>tests/client-tests/shared*/src/*/java/**/*.java</include>
+                <include>tests/flink-tests/src/*/java/**/*.java</include>
+                <include>benchmarks/*/src/*/java/**/*.java</include>
+                <include>benchmarks/seata/*/src/*/java/**/*.java</include>
+              </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
               </googleJavaFormat>
