@@ -1,5 +1,7 @@
 package io.escrowmq.node.names;
 
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
@@ -11,9 +13,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
-import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
-import io.escrowmq.spi.storage.MessageProperties;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -146,7 +146,8 @@ final class NamedSendServices implements SendServices {
   }
 
   /**
-   * Returns the underlying queue number. If the broker may choose, picks one of this name's queues.
+   * Returns the queue number in the underlying broker. If the producer has not chosen a queue,
+   * applies the broker's rule for ordering keys and compaction keys to this name's queues.
    */
   private int innerQueue(SendRequest request) {
     if (request.topic().equals(SagaDesk.TOPIC)
@@ -156,20 +157,15 @@ final class NamedSendServices implements SendServices {
     if (request.queue() >= 0) {
       return queueNumberMapping.toInternal(request.queue());
     }
-    int mine =
-        broker
-            .topics()
-            .route(request.topic())
-            .map(TopicConfig::writeQueues)
-            .map(queueNumberMapping::of)
-            .orElse(0);
-    if (mine == 0) {
+    TopicConfig share =
+        broker.topics().route(request.topic()).map(queueNumberMapping::toExternal).orElse(null);
+    if (share == null || share.writeQueues() == 0) {
       return request.queue();
     }
     return queueNumberMapping.toInternal(
-        MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
-            .map(key -> Math.abs(key.hashCode() % mine))
-            .orElseGet(() -> Math.floorMod(roundRobin.getAndIncrement(), mine)));
+        CompactionKeys.partitionKey(share, request.propertiesText())
+            .map(key -> MessageAdmission.queueOfKey(key, share))
+            .orElseGet(() -> Math.floorMod(roundRobin.getAndIncrement(), share.writeQueues())));
   }
 
   private SendReceipt toExternal(SendReceipt receipt) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -131,6 +132,24 @@ final class NamedBrokerTest {
     assertThat(broker.topics().route("odd").orElseThrow().readQueues())
         .as("the same again changes nothing")
         .isEqualTo(4);
+  }
+
+  @Test
+  void messagesWithOneCompactionKeyGoToOneQueueOfTheName() {
+    Map<String, String> compacted =
+        Map.of(TopicAttributes.CLEANUP_POLICY, TopicAttributes.COMPACTION);
+    broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig("t", 9, 9, TopicConfig.READ | TopicConfig.WRITE, 0, false, compacted));
+
+    for (int i = 0; i < 3; i++) {
+      SendReceipt receipt =
+          doors.get(1).sending().send(message(i, -1)).toCompletableFuture().join();
+
+      assertThat(receipt.queue()).isEqualTo("key".hashCode() % 3);
+      assertThat(receipt.queueOffset()).isEqualTo(i);
+    }
   }
 
   @Test
