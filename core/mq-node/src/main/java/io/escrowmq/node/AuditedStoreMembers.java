@@ -66,10 +66,8 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager leaseManager, Ti
     StoreMembers members = store.members();
     OwnedShard first = leaseManager.owned(0);
     if (first == null && !members.addresses().isEmpty()) {
-      throw new StorageException.Unavailable(
-          StorageException.Kind.RETRIABLE,
-          "this server no longer serves shard 0",
-          "Try again in a few seconds.");
+      throw StorageException.retriable(
+          "this server no longer serves shard 0", "Try again in a few seconds.");
     }
     List<String> before = members.addresses();
     change.accept(members);

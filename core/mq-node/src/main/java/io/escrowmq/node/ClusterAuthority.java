@@ -14,24 +14,24 @@ import java.util.function.Supplier;
  * Authenticates callers on the name server listener. Accepts the administrator from the settings
  * and the users of the brokers that this server serves. Each broker stores its own users.
  */
-final class ClusterAuthority implements Authority {
-
-  private final SecuritySettings settings;
-  private final Optional<Principal> administrator;
-  private final Supplier<List<Authority>> localAuthorities;
-  private final BrokerRequestRejector nameServer;
+record ClusterAuthority(
+    SecuritySettings settings,
+    Optional<Principal> administrator,
+    Supplier<List<Authority>> localAuthorities,
+    BrokerRequestRejector rejector)
+    implements Authority {
 
   ClusterAuthority(
       SecuritySettings settings,
       Supplier<List<Authority>> localAuthorities,
-      BrokerRequestRejector nameServer) {
-    this.settings = settings;
-    this.administrator =
+      BrokerRequestRejector rejector) {
+    this(
+        settings,
         settings
             .administrator()
-            .map(user -> new Principal(user, new Acl(user.name(), List.of(), List.of())));
-    this.localAuthorities = localAuthorities;
-    this.nameServer = nameServer;
+            .map(user -> new Principal(user, new Acl(user.name(), List.of(), List.of()))),
+        localAuthorities,
+        rejector);
   }
 
   @Override
@@ -56,11 +56,11 @@ final class ClusterAuthority implements Authority {
 
   @Override
   public Users users() {
-    return nameServer.refusing(Users.class, "secretsReadable", _ -> false);
+    return rejector.refusing(Users.class, "secretsReadable", _ -> false);
   }
 
   @Override
   public Acls acls() {
-    return nameServer.refusing(Acls.class);
+    return rejector.refusing(Acls.class);
   }
 }

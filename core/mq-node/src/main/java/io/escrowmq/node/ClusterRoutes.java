@@ -214,8 +214,7 @@ final class ClusterRoutes implements Routes {
   }
 
   private static StorageException retriableFailure(String why) {
-    return new StorageException.Unavailable(
-        StorageException.Kind.RETRIABLE, why, "Retry in a moment, or query another name server.");
+    return StorageException.retriable(why, "Retry in a moment, or query another name server.");
   }
 
   /** Whether the local replica may lack old writes, for example after the member was offline. */

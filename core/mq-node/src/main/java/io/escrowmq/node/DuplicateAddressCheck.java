@@ -40,8 +40,7 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
           "Two servers have the same address",
           "escrowmq.advertised-address",
           "server " + server + " and server " + other.get().name() + " both advertise " + address,
-          "Set it to each server's own host name or address.",
-          null);
+          "Set it to each server's own host name or address.");
     }
   }
 

@@ -91,7 +91,7 @@ public final class EscrowCluster implements RunningServer {
             protocols,
             new SharedSettingsCheck(cluster.serverName(), this::isAlive));
     this.nameServerServices =
-        new NameServerServices(
+        NameServerServices.of(
             this::identity, routes, settings.broker().security(), this::localAuthorities);
   }
 
@@ -109,10 +109,7 @@ public final class EscrowCluster implements RunningServer {
       NodeSettings settings, ClusterSettings cluster, SpanRecorder spans) {
     NodeEnvironment environment = NodeEnvironment.ofMachine().withSpans(spans);
     StorageContext context = environment.storage();
-    ClassLoader loader = EscrowCluster.class.getClassLoader();
-    StorageProvider engine =
-        NodeBootstrap.engine(
-            settings.storageType(), ServiceLoader.load(StorageProvider.class, loader));
+    StorageProvider engine = NodeBootstrap.engine(settings.storageType());
     SharedStore store =
         new NodeBootstrap(settings, context)
             .open(engine.id(), () -> engine.share(settings.storage(), context, cluster.shards()))
@@ -121,8 +118,7 @@ public final class EscrowCluster implements RunningServer {
                     "Servers cannot share this store",
                     "escrowmq.cluster.shards=" + cluster.shards(),
                     "a store of the engine " + engine.id() + " can be used by only one server",
-                    "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
-                    null));
+                    "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0."));
     EscrowCluster server = new EscrowCluster(settings, cluster, environment, store);
     boolean complete = false;
     try {
@@ -379,9 +375,7 @@ public final class EscrowCluster implements RunningServer {
   @Override
   public Map<String, ArchiveAdmin> archives() {
     Map<String, ArchiveAdmin> all = new LinkedHashMap<>();
-    for (OwnedShard shard : leaseManager.owned()) {
-      Optional.ofNullable(nodeOf(shard.shard())).ifPresent(node -> all.putAll(node.archives()));
-    }
+    localNodes().forEach(node -> all.putAll(node.archives()));
     return all;
   }
 

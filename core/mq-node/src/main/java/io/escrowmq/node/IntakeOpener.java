@@ -10,15 +10,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.ServiceLoader;
 
 /** Opens the intake tables and passes them to the broker. */
-final class IntakeOpener {
-
-  private final NodeSettings settings;
-  private final TimeSource time;
-
-  IntakeOpener(NodeSettings settings, TimeSource time) {
-    this.settings = settings;
-    this.time = time;
-  }
+record IntakeOpener(NodeSettings settings, TimeSource time) {
 
   /** Opens every configured table. Throws if a table is unusable until an operator acts. */
   void open(MessageBroker broker, Storage storage) {

@@ -24,28 +24,38 @@ import java.util.function.Supplier;
  * The services behind a cluster's name server listener. Route lookups are answered; broker-specific
  * requests are rejected with the addresses of the brokers.
  */
-final class NameServerServices implements BrokerServices, TopicServices {
-
-  private final Supplier<BrokerIdentity> identity;
-  private final ClusterRoutes routes;
-  private final BrokerRequestRejector nameServer;
-  private final Authority authority;
+record NameServerServices(
+    Supplier<BrokerIdentity> currentIdentity,
+    TopicServices topics,
+    SendServices sending,
+    ConsumeServices consuming,
+    GroupServices groups,
+    OffsetServices offsets,
+    Operations operations,
+    Authority authority)
+    implements BrokerServices {
 
   /** Creates the services. The users of the locally served brokers may also log in here. */
-  NameServerServices(
+  static NameServerServices of(
       Supplier<BrokerIdentity> identity,
       ClusterRoutes routes,
       SecuritySettings security,
       Supplier<List<Authority>> localAuthorities) {
-    this.identity = identity;
-    this.routes = routes;
-    this.nameServer = new BrokerRequestRejector(routes::shards, routes::group);
-    this.authority = new ClusterAuthority(security, localAuthorities, nameServer);
+    BrokerRequestRejector rejector = new BrokerRequestRejector(routes::shards, routes::group);
+    return new NameServerServices(
+        identity,
+        new ClusterTopics(routes, rejector),
+        rejector.sending(),
+        rejector.refusing(ConsumeServices.class),
+        rejector.groups(),
+        rejector.refusing(OffsetServices.class),
+        rejector.operations(),
+        new ClusterAuthority(security, localAuthorities, rejector));
   }
 
   @Override
   public BrokerIdentity identity() {
-    return identity.get();
+    return currentIdentity.get();
   }
 
   @Override
@@ -54,71 +64,41 @@ final class NameServerServices implements BrokerServices, TopicServices {
   }
 
   @Override
-  public TopicServices topics() {
-    return this;
-  }
-
-  @Override
-  public SendServices sending() {
-    return nameServer.sending();
-  }
-
-  @Override
-  public ConsumeServices consuming() {
-    return nameServer.refusing(ConsumeServices.class);
-  }
-
-  @Override
-  public GroupServices groups() {
-    return nameServer.groups();
-  }
-
-  @Override
-  public OffsetServices offsets() {
-    return nameServer.refusing(OffsetServices.class);
-  }
-
-  @Override
-  public Operations operations() {
-    return nameServer.operations();
-  }
-
-  @Override
-  public Authority authority() {
-    return authority;
-  }
-
-  @Override
   public BrokerServices as(Caller caller) {
     return CheckedBroker.of(this, caller);
   }
 
-  @Override
-  public Optional<TopicConfig> route(String topic) {
-    return routes.of(topic).stream().findFirst().map(Route::topic);
-  }
+  /** A read-only view of the topics of all brokers. */
+  private record ClusterTopics(ClusterRoutes routes, BrokerRequestRejector rejector)
+      implements TopicServices {
 
-  @Override
-  public List<TopicConfig> list() {
-    return routes.topics();
-  }
+    @Override
+    public Optional<TopicConfig> route(String topic) {
+      return routes.of(topic).stream().findFirst().map(Route::topic);
+    }
 
-  @Override
-  public void createOrUpdate(TopicConfig topic) {
-    throw new BrokerException(
-        ErrorCode.ILLEGAL_OPERATION,
-        "topics must be created on each broker, not on the name server; the brokers are at "
-            + nameServer.brokerAddresses(),
-        "If auto-creation is enabled, send a message to the topic; otherwise create it on"
-            + " each broker (mqadmin updateTopic -c does that).");
-  }
+    @Override
+    public List<TopicConfig> list() {
+      return routes.topics();
+    }
 
-  @Override
-  public void delete(String topic) {
-    throw new BrokerException(
-        ErrorCode.ILLEGAL_OPERATION,
-        "topics must be deleted on each broker, not on the name server; the brokers are at "
-            + nameServer.brokerAddresses(),
-        "Delete it on each broker (mqadmin deleteTopic -c does that).");
+    @Override
+    public void createOrUpdate(TopicConfig topic) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "topics must be created on each broker, not on the name server; the brokers are at "
+              + rejector.brokerAddresses(),
+          "If auto-creation is enabled, send a message to the topic; otherwise create it on"
+              + " each broker (mqadmin updateTopic -c does that).");
+    }
+
+    @Override
+    public void delete(String topic) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "topics must be deleted on each broker, not on the name server; the brokers are at "
+              + rejector.brokerAddresses(),
+          "Delete it on each broker (mqadmin deleteTopic -c does that).");
+    }
   }
 }

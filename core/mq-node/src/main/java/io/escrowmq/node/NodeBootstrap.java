@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -138,7 +139,7 @@ final class NodeBootstrap {
     return storage;
   }
 
-  /** Starts every enabled protocol. If one fails, closes those already started. */
+  /** Starts every enabled protocol. If a protocol fails, closes all components started so far. */
   List<RunningProtocol> startProtocols(
       Iterable<? extends ProtocolProvider> protocols, ProtocolBackend endpoint) {
     List<RunningProtocol> running = new ArrayList<>();
@@ -153,7 +154,7 @@ final class NodeBootstrap {
       return running;
     } finally {
       if (!complete) {
-        running.forEach(protocol -> protocol.server().close());
+        closeStarted();
       }
     }
   }
@@ -186,27 +187,18 @@ final class NodeBootstrap {
     List<NamedBroker> namedBrokers = NamedBroker.of(broker, names);
     Routes routes = NamedBroker.routes(broker, namedBrokers);
     List<RunningProtocol> running = new ArrayList<>();
-    boolean complete = false;
-    try {
-      // Start the broker's own name last: its routes list all names, so the others must be
-      // listening.
-      for (int index = names.size() - 1; index >= 0; index--) {
-        NamedBroker endpoint = namedBrokers.get(index);
-        boolean own = index == 0;
-        ProtocolBackend named = ProtocolBackend.to(broker, endpoint, routes, own);
-        running.addAll(
-            0,
-            own
-                ? startProtocols(protocols, named.at(devices.apply(broker)))
-                : startAt(endpoint, protocols, named));
-      }
-      complete = true;
-      return running;
-    } finally {
-      if (!complete) {
-        running.forEach(protocol -> protocol.server().close());
-      }
+    // Start the broker's own name last: its routes list all names, so the others must be listening.
+    for (int index = names.size() - 1; index >= 0; index--) {
+      NamedBroker endpoint = namedBrokers.get(index);
+      boolean own = index == 0;
+      ProtocolBackend named = ProtocolBackend.to(broker, endpoint, routes, own);
+      running.addAll(
+          0,
+          own
+              ? startProtocols(protocols, named.at(devices.apply(broker)))
+              : startAt(endpoint, protocols, named));
     }
+    return running;
   }
 
   private List<RunningProtocol> startAt(
@@ -239,8 +231,7 @@ final class NodeBootstrap {
           "The store is the target of a copy that did not finish",
           settings.storageType() + " in " + settings.storage().directory(),
           "it contains only part of " + unfinished.get(),
-          CopyMark.remedy(storage).orElse(StorageCopy.REMEDY),
-          null);
+          CopyMark.remedy(storage).orElse(StorageCopy.REMEDY));
     }
   }
 
@@ -263,7 +254,13 @@ final class NodeBootstrap {
     }
   }
 
-  static StorageProvider engine(String id, Iterable<StorageProvider> engines) {
+  /** Returns the engine with this id from the class path. */
+  static StorageProvider engine(String id) {
+    return engine(
+        id, ServiceLoader.load(StorageProvider.class, NodeBootstrap.class.getClassLoader()));
+  }
+
+  private static StorageProvider engine(String id, Iterable<StorageProvider> engines) {
     List<String> available = new ArrayList<>();
     for (StorageProvider engine : engines) {
       if (engine.id().equals(id)) {
@@ -276,8 +273,7 @@ final class NodeBootstrap {
         "The storage engine is unknown",
         "storage type '" + id + "'",
         "available engines: " + (ids.isEmpty() ? "none on the class path" : ids),
-        "Choose one of these, or add the engine's jar.",
-        null);
+        "Choose one of these, or add the engine's jar.");
   }
 
   private MessageBroker startBroker(Storage storage) {
@@ -319,9 +315,12 @@ final class NodeBootstrap {
           address);
     }
     try {
-      return provider.start(
-          new ProtocolSettings(address, settings.advertisedAddress(), settings.options(id)),
-          withPermissionChecks(provider, decorated(endpoint.contextFor(provider, context.time()))));
+      ProtocolServer server =
+          provider.start(
+              new ProtocolSettings(address, settings.advertisedAddress(), settings.options(id)),
+              withPermissionChecks(provider, endpoint.contextFor(provider, nodeEnvironment)));
+      started.push(server);
+      return server;
     } catch (BrokerException e) {
       String summary =
           e.code() == ErrorCode.ADDRESS_IN_USE
@@ -336,16 +335,6 @@ final class NodeBootstrap {
           "Correct the setting and start again.",
           e);
     }
-  }
-
-  /** Applies the environment's decorator to the broker services. */
-  private ProtocolContext decorated(ProtocolContext endpoint) {
-    return new ProtocolContext(
-        nodeEnvironment.servicesDecorator().apply(endpoint.services()),
-        endpoint.routes(),
-        endpoint.time(),
-        endpoint.advertise(),
-        endpoint.devices());
   }
 
   /**

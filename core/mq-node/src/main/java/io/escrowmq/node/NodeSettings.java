@@ -92,7 +92,7 @@ public record NodeSettings(
   private NodeSettings with(
       String engine,
       BrokerSettings changed,
-      List<String> names,
+      SiteSettings links,
       Map<String, Map<String, String>> options,
       Duration grace,
       Map<String, IntakeSettings> tables) {
@@ -102,16 +102,16 @@ public record NodeSettings(
         engine,
         storage,
         changed,
-        names,
+        moreBrokerNames,
         options,
         grace,
         tables,
-        site,
+        links,
         archive);
   }
 
   public NodeSettings withStorageType(String id) {
-    return with(id, broker, moreBrokerNames, protocols, shutdownGrace, intakes);
+    return with(id, broker, site, protocols, shutdownGrace, intakes);
   }
 
   /** Returns a copy in which these options replace the protocol's previous options. */
@@ -122,39 +122,23 @@ public record NodeSettings(
   public NodeSettings withProtocols(Map<String, Map<String, String>> changed) {
     Map<String, Map<String, String>> all = new HashMap<>(protocols);
     all.putAll(changed);
-    return with(storageType, broker, moreBrokerNames, all, shutdownGrace, intakes);
+    return with(storageType, broker, site, all, shutdownGrace, intakes);
   }
 
   public NodeSettings withBroker(BrokerSettings changed) {
-    return with(storageType, changed, moreBrokerNames, protocols, shutdownGrace, intakes);
-  }
-
-  /** Returns a copy with these additional broker names. */
-  public NodeSettings withMoreBrokerNames(List<String> changed) {
-    return with(storageType, broker, changed, protocols, shutdownGrace, intakes);
+    return with(storageType, changed, site, protocols, shutdownGrace, intakes);
   }
 
   public NodeSettings withShutdownGrace(Duration grace) {
-    return with(storageType, broker, moreBrokerNames, protocols, grace, intakes);
+    return with(storageType, broker, site, protocols, grace, intakes);
   }
 
   public NodeSettings withIntakes(Map<String, IntakeSettings> changed) {
-    return with(storageType, broker, moreBrokerNames, protocols, shutdownGrace, changed);
+    return with(storageType, broker, site, protocols, shutdownGrace, changed);
   }
 
   public NodeSettings withSite(SiteSettings changed) {
-    return new NodeSettings(
-        bindAddress,
-        advertisedAddress,
-        storageType,
-        storage,
-        broker,
-        moreBrokerNames,
-        protocols,
-        shutdownGrace,
-        intakes,
-        changed,
-        archive);
+    return with(storageType, broker, changed, protocols, shutdownGrace, intakes);
   }
 
   boolean enabled(String protocol) {

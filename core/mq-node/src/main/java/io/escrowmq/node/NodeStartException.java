@@ -26,6 +26,11 @@ public final class NodeStartException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
+  /** Creates an exception without a cause. */
+  public NodeStartException(String what, String where, String why, String remedy) {
+    this(what, where, why, remedy, null);
+  }
+
   public String what() {
     return what;
   }

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -161,11 +160,9 @@ public final class OfflineStore {
   private static int shard(StoreLocation location, ShardFiles files) {
     List<Integer> present = files.present(location.settings());
     if (location.shard() == StoreLocation.ONLY_SHARD && present.size() != 1) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           location.name() + " has the shards " + present + ", but a copy reads only one shard",
-          "Select a shard with --from-shard, and copy each shard into its own store.",
-          null);
+          "Select a shard with --from-shard, and copy each shard into its own store.");
     }
     return location.shard() == StoreLocation.ONLY_SHARD ? present.getFirst() : location.shard();
   }
@@ -198,20 +195,15 @@ public final class OfflineStore {
   private static StorageProvider engine(StoreLocation location) {
     StorageProvider engine;
     try {
-      engine =
-          NodeBootstrap.engine(
-              location.type(),
-              ServiceLoader.load(StorageProvider.class, OfflineStore.class.getClassLoader()));
+      engine = NodeBootstrap.engine(location.type());
     } catch (NodeStartException e) {
       throw new StorageCopyException(
-          Reason.NOT_USABLE, e.what() + ": " + e.where() + ": " + e.why(), e.remedy(), e);
+          Reason.NOT_USABLE, String.valueOf(e.getMessage()), e.remedy(), e);
     }
     if (location.shard() != StoreLocation.ONLY_SHARD && engine.shardFiles().isEmpty()) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           "a store of the engine " + location.type() + " has no numbered shards",
-          "Omit the shard number.",
-          null);
+          "Omit the shard number.");
     }
     return engine;
   }

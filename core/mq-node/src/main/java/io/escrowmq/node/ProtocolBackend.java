@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.Routes;
-import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 
 /** The services behind a protocol's listeners: a broker, one name of a broker, or a name server. */
@@ -62,8 +61,12 @@ record ProtocolBackend(
   }
 
   /** Returns the context for one protocol. */
-  ProtocolContext contextFor(ProtocolProvider protocol, TimeSource time) {
+  ProtocolContext contextFor(ProtocolProvider protocol, NodeEnvironment environment) {
     return new ProtocolContext(
-        services, routes, time, address -> addressListener.onBound(protocol, address), devices);
+        environment.servicesDecorator().apply(services),
+        routes,
+        environment.storage().time(),
+        address -> addressListener.onBound(protocol, address),
+        devices);
   }
 }

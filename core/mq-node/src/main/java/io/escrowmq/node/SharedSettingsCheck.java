@@ -85,8 +85,7 @@ final class SharedSettingsCheck {
           "Servers of one store have different settings",
           "shard " + shard,
           mismatch,
-          "Use the same value on all servers. To change it, stop all of them first.",
-          null);
+          "Use the same value on all servers. To change it, stop all of them first.");
     }
     log.warn(
         "{}, which served shard {} before. This server's value applies from now on; use the"

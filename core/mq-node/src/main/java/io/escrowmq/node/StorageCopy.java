@@ -80,11 +80,8 @@ public final class StorageCopy {
     if (from.type().equals(to.type())
         && from.name().equals(to.name())
         && from.shard() == to.shard()) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
-          "the source and the target are both " + from.name(),
-          "Specify two different stores.",
-          null);
+      throw StorageCopyException.notUsable(
+          "the source and the target are both " + from.name(), "Specify two different stores.");
     }
     if (!OfflineStore.exists(from)) {
       throw new StorageCopyException(
@@ -128,13 +125,11 @@ public final class StorageCopy {
   private void checkSource(Storage source) {
     Optional<String> unfinished = CopyMark.of(source);
     if (unfinished.isPresent()) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           from.name()
               + " is itself the target of a copy that did not finish, from "
               + unfinished.get(),
-          "Copy from the original store instead.",
-          null);
+          "Copy from the original store instead.");
     }
     StorageHealth health = source.maintenance().health();
     boolean healthy =
@@ -142,14 +137,12 @@ public final class StorageCopy {
             || health.state() == StorageHealth.State.DEGRADED && acceptDegraded
             || health.state() == StorageHealth.State.READ_ONLY && OfflineStore.isSharded(from);
     if (!healthy) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           from.name() + " is " + health.state() + ": " + health.reason(),
           health.remedy()
               + (health.state() == StorageHealth.State.DEGRADED
                   ? " Or copy from it as it is, with --accept-degraded."
-                  : ""),
-          null);
+                  : ""));
     }
     OfflineStore.translateErrors(from, () -> source.maintenance().verify());
   }
@@ -157,29 +150,22 @@ public final class StorageCopy {
   private void checkTarget(Storage target) {
     Optional<String> unfinished = CopyMark.of(target);
     if (unfinished.isPresent()) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           to.name()
               + " contains only part of "
               + unfinished.get()
               + ", from a copy that did not finish",
-          CopyMark.remedy(target).orElse(REMEDY),
-          null);
+          CopyMark.remedy(target).orElse(REMEDY));
     }
     if (!StoreCopy.isEmpty(target)) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
+      throw StorageCopyException.notUsable(
           to.name() + " is not empty",
-          "Copy into a new directory, or an empty schema of the database.",
-          null);
+          "Copy into a new directory, or an empty schema of the database.");
     }
     StorageHealth health = target.maintenance().health();
     if (!health.writable()) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE,
-          to.name() + " is " + health.state() + ": " + health.reason(),
-          health.remedy(),
-          null);
+      throw StorageCopyException.notUsable(
+          to.name() + " is " + health.state() + ": " + health.reason(), health.remedy());
     }
   }
 

@@ -29,6 +29,11 @@ public final class StorageCopyException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
+  /** Creates the exception for a store or backup that cannot be used; nothing has been written. */
+  public static StorageCopyException notUsable(String message, String remedy) {
+    return new StorageCopyException(Reason.NOT_USABLE, message, remedy, null);
+  }
+
   public Reason reason() {
     return reason;
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -20,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,11 +51,7 @@ final class ProtocolAddressTest {
 
   @Test
   void theOwnNameOfABrokerWithSeveralTellsAllOfThem() {
-    NodeSettings settings =
-        NodeSettings.defaults(directory)
-            .withMoreBrokerNames(List.of("second"))
-            .withProtocol("classic@second", Map.of());
-    try (EscrowNode node = start(settings, List.of(FIRST, SECOND))) {
+    try (EscrowNode node = start(withSecondName(), List.of(FIRST, SECOND))) {
       assertThat(node.broker().identity().addresses())
           .containsOnly(Map.entry("classic", CLASSIC), Map.entry("light", LIGHT));
     }
@@ -77,6 +76,39 @@ final class ProtocolAddressTest {
     }
   }
 
+  @Test
+  void aFailedStartClosesTheListenersOfAdditionalNames() {
+    Silent server = new Silent(Map.of());
+    NodeSettings settings = withSecondName().withProtocol("broken@second", Map.of());
+    List<ProtocolProvider> protocols =
+        List.of(
+            new Scripted("classic", () -> server),
+            new Scripted(
+                "broken",
+                () -> {
+                  throw new IllegalArgumentException("invalid port");
+                }));
+
+    assertThatThrownBy(() -> start(settings, protocols)).hasMessageContaining("invalid port");
+    assertThat(server.closed()).isTrue();
+  }
+
+  private NodeSettings withSecondName() {
+    NodeSettings defaults = NodeSettings.defaults(directory);
+    return new NodeSettings(
+        defaults.bindAddress(),
+        defaults.advertisedAddress(),
+        defaults.storageType(),
+        defaults.storage(),
+        defaults.broker(),
+        List.of("second"),
+        Map.of("classic@second", Map.of()),
+        defaults.shutdownGrace(),
+        defaults.intakes(),
+        defaults.site(),
+        defaults.archive());
+  }
+
   private static EscrowNode start(NodeSettings settings, List<ProtocolProvider> protocols) {
     return new NodeBootstrap(settings.withStorageType(TestEngine.ID), StorageContext.system())
         .start(List.of(new TestEngine(storage -> storage)), protocols);
@@ -97,7 +129,20 @@ final class ProtocolAddressTest {
     }
   }
 
-  private record Silent(Map<String, InetSocketAddress> endpoints) implements ProtocolServer {
+  private record Scripted(String id, Supplier<ProtocolServer> starter) implements ProtocolProvider {
+
+    @Override
+    public ProtocolServer start(ProtocolSettings settings, ProtocolContext context) {
+      return starter.get();
+    }
+  }
+
+  private record Silent(Map<String, InetSocketAddress> endpoints, AtomicBoolean closed)
+      implements ProtocolServer {
+
+    Silent(Map<String, InetSocketAddress> endpoints) {
+      this(endpoints, new AtomicBoolean());
+    }
 
     @Override
     public Map<String, Long> statistics() {
@@ -108,7 +153,9 @@ final class ProtocolAddressTest {
     public void drain(Duration atMost) {}
 
     @Override
-    public void close() {}
+    public void close() {
+      closed.set(true);
+    }
   }
 
   private static final class NoRoutes implements Routes {

@@ -315,7 +315,7 @@ final class StorageCopyTest {
   }
 
   private static StorageProvider provider(String id) {
-    return NodeBootstrap.engine(id, ServiceLoader.load(StorageProvider.class));
+    return NodeBootstrap.engine(id);
   }
 
   private StoreLocation side(String type, String name) {

@@ -78,8 +78,8 @@ public record ArchiveRestore(
           null);
     }
     if (matching.stream().map(ArchivedBackup::series).distinct().count() > 1) {
-      throw new StorageCopyException(
-          Reason.NOT_USABLE, archive.url() + " has backups of several servers", LIST_HINT, null);
+      throw StorageCopyException.notUsable(
+          archive.url() + " has backups of several servers", LIST_HINT);
     }
     return matching.getLast();
   }

@@ -32,7 +32,7 @@ final class BackupJob {
     this.backup = new StoreBackup(source, folder, context, this::progress);
     this.folder = folder;
     this.context = context;
-    this.state = state(Phase.RUNNING, BackupStep.SNAPSHOT, 0, 0);
+    this.state = BackupState.running(folder, BackupStep.SNAPSHOT, 0, 0);
     this.thread =
         Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(verify, uploader));
   }
@@ -71,43 +71,16 @@ final class BackupJob {
       BackupFolder finished = new BackupFolder(folder, made);
       List<Integer> shards = finished.shards();
       uploader.ifPresent(it -> it.upload(finished, this::progress));
-      state =
-          new BackupState(
-              state.id(),
-              folder,
-              Phase.FINISHED,
-              state.step(),
-              made.bytes(),
-              made.bytes(),
-              Optional.of(made.takenAt()),
-              made.bytes(),
-              shards,
-              Optional.empty());
+      state = state.finished(made, shards);
       long ms = (context.time().nanos() - start) / NANOS_PER_MS;
       log.info("backup {} finished: {} bytes in {} ms", folder, made.bytes(), ms);
     } catch (BackupException e) {
       log.warn("backup {} failed: {}. {}", folder, e.getMessage(), e.remedy());
-      fail(e);
+      state = state.failed(e);
     } catch (RuntimeException | Error e) { // top of a thread
       log.error("backup {} failed", folder, e);
-      fail(BackupException.of(folder, new IllegalStateException(e)));
+      state = state.failed(BackupException.of(folder, new IllegalStateException(e)));
     }
-  }
-
-  private void fail(BackupException e) {
-    BackupState was = state;
-    state =
-        new BackupState(
-            was.id(),
-            folder,
-            Phase.FAILED,
-            was.step(),
-            was.done(),
-            was.total(),
-            Optional.empty(),
-            0,
-            List.of(),
-            Optional.of(e));
   }
 
   private void progress(BackupStep step, long done, long total) {
@@ -117,20 +90,6 @@ final class BackupJob {
           "the server was stopped",
           "Start it and make another backup.");
     }
-    state = state(Phase.RUNNING, step, done, total);
-  }
-
-  private BackupState state(Phase phase, BackupStep step, long done, long total) {
-    return new BackupState(
-        String.valueOf(folder.getFileName()),
-        folder,
-        phase,
-        step,
-        done,
-        Math.max(total, 0),
-        Optional.empty(),
-        0,
-        List.of(),
-        Optional.empty());
+    state = BackupState.running(folder, step, done, Math.max(total, 0));
   }
 }

@@ -5,7 +5,6 @@ import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.backup.BackupException.Reason;
-import io.escrowmq.node.backup.BackupState.Phase;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.StorageContext;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -138,7 +136,7 @@ public final class BackupManager implements AutoCloseable {
     if (!NAME.matcher(id).matches() || !BackupManifest.isIn(directory.resolve(id))) {
       return Optional.empty();
     }
-    return Optional.of(stateOf(id, directory.resolve(id)));
+    return Optional.of(stateOf(directory.resolve(id)));
   }
 
   /** Cancels a running backup and waits until its files are removed. */
@@ -154,33 +152,13 @@ public final class BackupManager implements AutoCloseable {
     }
   }
 
-  private static BackupState stateOf(String id, Path folder) throws IOException {
+  private static BackupState stateOf(Path folder) throws IOException {
+    BackupState state = BackupState.running(folder, BackupStep.FILES, 0, 0);
     try {
       BackupFolder backup = BackupFolder.open(folder);
-      BackupManifest manifest = backup.manifest();
-      return new BackupState(
-          id,
-          folder,
-          Phase.FINISHED,
-          BackupStep.FILES,
-          manifest.bytes(),
-          manifest.bytes(),
-          Optional.of(manifest.takenAt()),
-          manifest.bytes(),
-          backup.shards(),
-          Optional.empty());
+      return state.finished(backup.manifest(), backup.shards());
     } catch (BackupException e) {
-      return new BackupState(
-          id,
-          folder,
-          Phase.FAILED,
-          BackupStep.FILES,
-          0,
-          0,
-          Optional.empty(),
-          0,
-          List.of(),
-          Optional.of(e));
+      return state.failed(e);
     }
   }
 

@@ -155,11 +155,9 @@ public final class BackupRestore {
     if (Files.exists(directory)) {
       try (Stream<Path> entries = Files.list(directory)) {
         if (entries.findAny().isPresent()) {
-          throw new StorageCopyException(
-              Reason.NOT_USABLE,
+          throw StorageCopyException.notUsable(
               to.name() + " is not empty",
-              "Stop its server and move the directory away, or choose another data directory.",
-              null);
+              "Stop its server and move the directory away, or choose another data directory.");
         }
       }
     }

@@ -32,6 +32,49 @@ public record BackupState(
     shards = List.copyOf(shards);
   }
 
+  static BackupState running(Path folder, BackupStep step, long done, long total) {
+    return new BackupState(
+        String.valueOf(folder.getFileName()),
+        folder,
+        Phase.RUNNING,
+        step,
+        done,
+        total,
+        Optional.empty(),
+        0,
+        List.of(),
+        Optional.empty());
+  }
+
+  BackupState finished(BackupManifest manifest, List<Integer> savedShards) {
+    long size = manifest.bytes();
+    return new BackupState(
+        id,
+        folder,
+        Phase.FINISHED,
+        step,
+        size,
+        size,
+        Optional.of(manifest.takenAt()),
+        size,
+        savedShards,
+        Optional.empty());
+  }
+
+  BackupState failed(BackupException cause) {
+    return new BackupState(
+        id,
+        folder,
+        Phase.FAILED,
+        step,
+        done,
+        total,
+        Optional.empty(),
+        0,
+        List.of(),
+        Optional.of(cause));
+  }
+
   /** The phase of a backup. Only a finished backup is usable. */
   public enum Phase {
     RUNNING,

@@ -184,6 +184,11 @@ final class LinkConnection implements AutoCloseable {
     }
   }
 
+  /** Sends a request that the server answers at once, and returns the successful response. */
+  InboundFrame request(OutboundRequest request) {
+    return require(call(request, 0));
+  }
+
   /** Returns a successful response, and throws a {@link BrokerException} for any other. */
   InboundFrame require(InboundFrame response) {
     if (response.code() == ProtocolCodes.SUCCESS) {
@@ -204,8 +209,7 @@ final class LinkConnection implements AutoCloseable {
   /** Returns the address of each broker that has the topic, by broker name. */
   SortedMap<String, String> brokersOf(String topic) {
     JsonElement route =
-        require(call(new OutboundRequest(ProtocolCodes.ROUTE).with("topic", topic), 0))
-            .jsonElement();
+        request(new OutboundRequest(ProtocolCodes.ROUTE).with("topic", topic)).jsonElement();
     SortedMap<String, String> brokers = new TreeMap<>();
     route
         .get("brokerDatas")

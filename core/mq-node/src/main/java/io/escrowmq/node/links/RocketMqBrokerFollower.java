@@ -82,7 +82,7 @@ final class RocketMqBrokerFollower {
     try (LinkConnection nameServer = link.connectToNameServer(attempt)) {
       String address =
           nameServer
-              .require(nameServer.call(new OutboundRequest(GET_CLUSTER_INFO), 0))
+              .request(new OutboundRequest(GET_CLUSTER_INFO))
               .jsonElement()
               .get("brokerAddrTable")
               .get(broker)

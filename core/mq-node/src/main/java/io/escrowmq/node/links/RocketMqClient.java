@@ -84,16 +84,14 @@ record RocketMqClient(LinkConnection connection, String broker) {
   }
 
   long endOffset(QueueId queue) {
-    return connection
-        .require(connection.call(about(ProtocolCodes.MAX_OFFSET, queue), 0))
-        .number("offset");
+    return connection.request(about(ProtocolCodes.MAX_OFFSET, queue)).number("offset");
   }
 
   /** Returns the committed offsets by group and queue. */
   Map<String, Map<QueueId, Long>> consumerOffsets() {
     Map<String, Map<QueueId, Long>> offsets = new HashMap<>();
     connection
-        .require(connection.call(new OutboundRequest(GET_ALL_CONSUMER_OFFSETS), 0))
+        .request(new OutboundRequest(GET_ALL_CONSUMER_OFFSETS))
         .jsonElement()
         .get("offsetTable")
         .members()

@@ -54,9 +54,7 @@ record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection
     boolean kept = false;
     try {
       long shards =
-          nameServer
-              .require(nameServer.call(new OutboundRequest(ProtocolCodes.LINK_SHARDS), 0))
-              .number("shards");
+          nameServer.request(new OutboundRequest(ProtocolCodes.LINK_SHARDS)).number("shards");
       if (shards > 0) {
         // The route of this topic lists all brokers, because every broker has the topic.
         SortedMap<String, String> brokers = nameServer.brokersOf(ProtocolCodes.TRANSACTION_TOPIC);

@@ -22,39 +22,53 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The services of a broker under one of several names, restricted to that name's share of the
- * queues. Thread-safe.
+ * A view of a broker under one of several broker names. The view contains only the queues that
+ * belong to that name; see {@link QueueNumberMapping}. Thread-safe.
+ *
+ * @param advertised the name and its addresses, which change when a listener is bound
+ * @param streams the same for every name, because stream instances use the broker's own queue
+ *     numbers
  */
-public final class NamedBroker implements BrokerServices {
+public record NamedBroker(
+    AtomicReference<BrokerIdentity> advertised,
+    TopicServices topics,
+    SendServices sending,
+    ConsumeServices consuming,
+    GroupServices groups,
+    OffsetServices offsets,
+    Operations operations,
+    StreamServices streams,
+    LinkServices links,
+    Authority authority,
+    QuotaLimiter quotaLimiter)
+    implements BrokerServices {
 
   /** The time within which a tool sends an offset reset to every name. */
   private static final long RESET_COALESCE_MS = 1_000;
 
-  private final BrokerServices broker;
-  private final NamedTopics topics;
-  private final NamedSendServices sending;
-  private final NamedConsumeServices consuming;
-  private final NamedGroups groups;
-  private final NamedOffsets offsets;
-  private final Operations operations;
-  private volatile BrokerIdentity identity;
-
-  private NamedBroker(
+  private static NamedBroker create(
       BrokerServices broker, List<String> names, int index, OffsetResetCoalescer resets) {
-    this.broker = broker;
     BrokerIdentity own = broker.identity();
-    this.identity =
-        new BrokerIdentity(own.cluster(), names.get(index), own.region(), own.address());
-    QueueNumberMapping queueNumberMapping =
-        new QueueNumberMapping(index, names.size(), () -> identity.address());
-    this.topics = new NamedTopics(broker, queueNumberMapping, names);
-    this.sending = new NamedSendServices(broker, queueNumberMapping);
-    this.consuming = new NamedConsumeServices(broker, queueNumberMapping);
-    this.groups = new NamedGroups(broker, queueNumberMapping);
-    this.offsets = new NamedOffsets(broker, queueNumberMapping);
-    this.operations = operations(broker.operations(), queueNumberMapping, resets);
+    AtomicReference<BrokerIdentity> advertised =
+        new AtomicReference<>(
+            new BrokerIdentity(own.cluster(), names.get(index), own.region(), own.address()));
+    QueueNumberMapping mapping =
+        new QueueNumberMapping(index, names.size(), () -> advertised.get().address());
+    return new NamedBroker(
+        advertised,
+        new NamedTopics(broker, mapping, names),
+        new NamedSendServices(broker, mapping),
+        new NamedConsumeServices(broker, mapping),
+        new NamedGroups(broker, mapping),
+        new NamedOffsets(broker, mapping),
+        operations(broker.operations(), mapping, resets),
+        broker.streams(),
+        broker.links(),
+        broker.authority(),
+        broker.quotaLimiter());
   }
 
   /**
@@ -93,84 +107,33 @@ public final class NamedBroker implements BrokerServices {
     OffsetResetCoalescer resets = new OffsetResetCoalescer(broker, names, delayedExecutor);
     List<NamedBroker> namedBrokers = new ArrayList<>();
     for (int index = 0; index < names.size(); index++) {
-      namedBrokers.add(new NamedBroker(broker, names, index, resets));
+      namedBrokers.add(create(broker, names, index, resets));
     }
     return List.copyOf(namedBrokers);
   }
 
   /** Returns the routes of a broker with these names. */
   public static Routes routes(BrokerServices broker, List<NamedBroker> namedBrokers) {
-    return new NamedRoutes(broker, namedBrokers);
+    return new NamedRoutes(broker, namedBrokers.stream().map(Routes::ofOne).toList());
   }
 
   /** Sets the address at which clients reach this name. */
   public void advertise(InetSocketAddress resolved) {
-    identity = identity.at(resolved);
+    advertised.set(identity().at(resolved));
   }
 
   /** Sets the address at which the clients of a protocol reach this name. */
   public void advertise(String protocol, InetSocketAddress resolved) {
-    identity = identity.with(protocol, resolved);
+    advertised.set(identity().with(protocol, resolved));
   }
 
   @Override
   public BrokerIdentity identity() {
-    return identity;
-  }
-
-  @Override
-  public TopicServices topics() {
-    return topics;
-  }
-
-  @Override
-  public SendServices sending() {
-    return sending;
-  }
-
-  @Override
-  public ConsumeServices consuming() {
-    return consuming;
-  }
-
-  @Override
-  public GroupServices groups() {
-    return groups;
-  }
-
-  @Override
-  public OffsetServices offsets() {
-    return offsets;
-  }
-
-  /** The same for every name, because stream instances use the broker's own queue numbers. */
-  @Override
-  public StreamServices streams() {
-    return broker.streams();
-  }
-
-  @Override
-  public LinkServices links() {
-    return broker.links();
-  }
-
-  @Override
-  public Operations operations() {
-    return operations;
-  }
-
-  @Override
-  public Authority authority() {
-    return broker.authority();
+    return advertised.get();
   }
 
   @Override
   public BrokerServices as(Caller caller) {
     return CheckedBroker.of(this, caller);
-  }
-
-  @Override
-  public QuotaLimiter quotaLimiter() {
-    return broker.quotaLimiter();
   }
 }

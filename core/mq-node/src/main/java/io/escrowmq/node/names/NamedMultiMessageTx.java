@@ -6,22 +6,16 @@ import io.escrowmq.spi.protocol.SendRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Multi-message transactions for one name's share of the queues. */
-final class NamedMultiMessageTx implements JointServices {
-
-  private final BrokerServices broker;
-  private final QueueNumberMapping queueNumberMapping;
-  private final UnaryOperator<SendRequest> inner;
-
-  /** Creates an instance. {@code inner} translates a request for the underlying broker. */
-  NamedMultiMessageTx(
-      BrokerServices broker,
-      QueueNumberMapping queueNumberMapping,
-      UnaryOperator<SendRequest> inner) {
-    this.broker = broker;
-    this.queueNumberMapping = queueNumberMapping;
-    this.inner = inner;
-  }
+/**
+ * Multi-message transactions under one of a broker's names, with translated queue numbers.
+ *
+ * @param toInternal translates a send request for the underlying broker
+ */
+record NamedMultiMessageTx(
+    BrokerServices broker,
+    QueueNumberMapping queueNumberMapping,
+    UnaryOperator<SendRequest> toInternal)
+    implements JointServices {
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {
@@ -33,7 +27,7 @@ final class NamedMultiMessageTx implements JointServices {
     return joint()
         .add(
             new AddRequest(
-                request.transactionId(), request.sequence(), inner.apply(request.message())))
+                request.transactionId(), request.sequence(), toInternal.apply(request.message())))
         .thenApply(
             added -> new Added(queueNumberMapping.toExternal(added.queue()), added.repeated()));
   }

@@ -10,24 +10,16 @@ import java.util.List;
  * Routes that list every topic under every name, even if the name has no queue of the topic,
  * because tools query all names.
  */
-final class NamedRoutes implements Routes {
-
-  private final BrokerServices broker;
-  private final List<Routes> each;
-
-  NamedRoutes(BrokerServices broker, List<NamedBroker> namedBrokers) {
-    this.broker = broker;
-    this.each = namedBrokers.stream().map(Routes::ofOne).toList();
-  }
+record NamedRoutes(BrokerServices broker, List<Routes> byName) implements Routes {
 
   @Override
   public List<Route> of(String topic) {
-    return each.stream().flatMap(routes -> routes.of(topic).stream()).toList();
+    return byName.stream().flatMap(routes -> routes.of(topic).stream()).toList();
   }
 
   @Override
   public List<BrokerIdentity> brokers() {
-    return each.stream().flatMap(routes -> routes.brokers().stream()).toList();
+    return byName.stream().flatMap(routes -> routes.brokers().stream()).toList();
   }
 
   @Override
@@ -37,6 +29,6 @@ final class NamedRoutes implements Routes {
 
   @Override
   public int sending(String brokerName, boolean allowed) {
-    return each.stream().mapToInt(routes -> routes.sending(brokerName, allowed)).sum();
+    return byName.stream().mapToInt(routes -> routes.sending(brokerName, allowed)).sum();
   }
 }
