@@ -19,10 +19,17 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.Locations;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.IOException;
 import java.io.ObjectInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,13 +66,50 @@ final class ArchitectureTest {
   /** Made by the build out of the protocol's definition, and as its tools make it. */
   private static final String GENERATED = "/io/escrowmq/protocol/grpc/v2/";
 
+  /** The modules that an installation does not run: libraries for applications, and build tools. */
+  private static final String NOT_SERVER_MODULES =
+      "(benchmarks|clients|kits|samples|tests|tools/packaging)(/.*)?";
+
   private static final JavaClasses SERVER =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains(GENERATED))
           // Links use the frame codec of this client library, which has its own rules.
           .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
-          .importPackages("io.escrowmq");
+          .importLocations(serverLocations());
+
+  /**
+   * The SQL job worker is a separate program, so its classes are not on the server's class path.
+   */
+  private static Set<Location> serverLocations() {
+    Set<Location> locations = new HashSet<>(Locations.ofPackage("io.escrowmq"));
+    locations.add(
+        Location.of(
+            Repository.ROOT
+                .resolve("core/job-worker/target/classes")
+                .toAbsolutePath()
+                .normalize()));
+    return locations;
+  }
+
+  /** A module whose classes are not imported would follow every other rule. */
+  @Test
+  void everyServerModuleOfTheBuildIsChecked() throws IOException {
+    List<Path> sourceRoots =
+        Repository.modules().stream()
+            .filter(module -> !module.matches(NOT_SERVER_MODULES))
+            .map(module -> Repository.ROOT.resolve(module).resolve("src/main/java"))
+            .filter(Files::isDirectory)
+            .toList();
+
+    assertThat(sourceRoots)
+        .isNotEmpty()
+        .allSatisfy(root ->
+            assertThat(SERVER)
+                .as("imported classes of %s", root)
+                .anyMatch(type ->
+                    Files.exists(root.resolve(type.getName().replace('.', '/') + ".java"))));
+  }
 
   @Test
   void everyClassBelongsToAModule() {

@@ -17,6 +17,9 @@ final class Modules {
           Map.entry("certificates", Set.of()),
           Map.entry("codec", Set.of()),
           Map.entry("job.protocol", Set.of("spi.protocol")),
+          Map.entry(
+              "job.worker",
+              Set.of("codec", "inbox", "job.protocol", "spi.protocol", "spi.storage")),
           Map.entry("json.reader", Set.of()),
           Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
@@ -157,9 +160,11 @@ final class Modules {
           // The messages of gRPC, and of the library that replicates.
           Map.entry("com.google", Set.of("protocol.grpc", "storage.raft")),
           Map.entry("com.alipay", Set.of("storage.raft")),
-          Map.entry("java.sql", Set.of("storage.jdbc", "storage.check", "inbox", "journal")),
-          Map.entry("org.jdbi", Set.of("storage.jdbc", "storage.check")),
-          Map.entry("javax.sql", Set.of("storage.jdbc", "inbox", "journal")),
+          Map.entry(
+              "java.sql",
+              Set.of("storage.jdbc", "storage.check", "job.worker", "inbox", "journal")),
+          Map.entry("org.jdbi", Set.of("storage.jdbc", "storage.check", "job.worker")),
+          Map.entry("javax.sql", Set.of("storage.jdbc", "job.worker", "inbox", "journal")),
           Map.entry(
               "org.rocksdb",
               Set.of("storage.commitlog", "storage.rocksdb", "storage.raft", "rocksdb.files")),
@@ -180,6 +185,7 @@ final class Modules {
               "tools.jackson",
               Set.of(
                   "job.protocol",
+                  "job.worker",
                   "storage.jdbc",
                   "tx",
                   "http.api",

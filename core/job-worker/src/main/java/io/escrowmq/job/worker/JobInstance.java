@@ -11,6 +11,7 @@ import io.escrowmq.job.worker.delivery.DeliveryConsumer;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.CompiledScript;
 import io.escrowmq.sql.Sql;
 import io.escrowmq.sql.SqlFunction;
@@ -43,6 +44,7 @@ final class JobInstance {
   private final StoredJob job;
   private final List<SqlFunction> functions;
   private final SharedResources resources;
+  private final TimeSource time;
   private final Thread thread;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Map<String, DeliveryConsumer> deliveries = new ConcurrentHashMap<>();
@@ -50,7 +52,12 @@ final class JobInstance {
   private volatile boolean started;
   private volatile String startError = "";
 
-  JobInstance(AssignedJob assignment, List<SqlFunction> functions, SharedResources resources) {
+  JobInstance(
+      AssignedJob assignment,
+      List<SqlFunction> functions,
+      SharedResources resources,
+      TimeSource time) {
+    this.time = time;
     this.assignment = assignment;
     this.job = assignment.job();
     this.functions = functions;
@@ -121,7 +128,7 @@ final class JobInstance {
           deliveries.put(
               delivery.table(),
               DeliveryConsumer.start(
-                  client, new DeliveredTable(job.name(), delivery, script), destination));
+                  client, new DeliveredTable(job.name(), delivery, script), destination, time));
         }
       }
       startError = "";

@@ -5,6 +5,7 @@ import io.escrowmq.job.protocol.TimeSliceFile;
 import io.escrowmq.job.protocol.WorkerAssignment;
 import io.escrowmq.job.protocol.WorkerAssignment.AssignedJob;
 import io.escrowmq.job.protocol.WorkerReport;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.SqlFunction;
 import io.escrowmq.streams.SharedResources;
 import java.io.BufferedReader;
@@ -27,11 +28,13 @@ final class JobWorker {
 
   private final List<SqlFunction> functions;
   private final SharedResources resources;
+  private final TimeSource time;
   private final Map<String, JobInstance> instances = new HashMap<>();
   private final CountDownLatch inputEnded = new CountDownLatch(1);
   private volatile WorkerAssignment assigned = new WorkerAssignment(0, List.of());
 
-  JobWorker(List<SqlFunction> functions, TimeSliceFile slices) {
+  JobWorker(List<SqlFunction> functions, TimeSliceFile slices, TimeSource time) {
+    this.time = time;
     this.functions = functions;
     this.resources =
         new SharedResources(
@@ -61,9 +64,9 @@ final class JobWorker {
       JsonLines.write(out, new WorkerReport(current.number(), reports));
     } while (!inputEnded.await(REPORT_INTERVAL_MS, TimeUnit.MILLISECONDS));
     instances.values().forEach(JobInstance::stop);
-    long deadlineNanos = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
+    long deadlineNanos = time.nanos() + SHUTDOWN_TIMEOUT.toNanos();
     for (JobInstance instance : instances.values()) {
-      instance.awaitEnd(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+      instance.awaitEnd(Duration.ofNanos(deadlineNanos - time.nanos()));
     }
   }
 
@@ -86,7 +89,7 @@ final class JobWorker {
     instances.values().removeIf(JobInstance::hasEnded);
     for (AssignedJob job : jobs) {
       instances.computeIfAbsent(
-          job.job().name(), _ -> new JobInstance(job, functions, resources).start());
+          job.job().name(), _ -> new JobInstance(job, functions, resources, time).start());
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.job.protocol.TimeSliceFile;
 import io.escrowmq.job.worker.planner.ScriptPlanner;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.SqlFunction;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
@@ -42,9 +43,10 @@ public final class WorkerMain {
       List<SqlFunction> functions =
           arguments[1].isEmpty() ? List.of() : FunctionLoader.load(Path.of(arguments[1]));
       if (arguments[0].equals("planner")) {
-        new ScriptPlanner(functions).serve(in, out);
+        new ScriptPlanner(functions, TimeSource.system()).serve(in, out);
       } else {
-        new JobWorker(functions, new TimeSliceFile(Path.of(arguments[2]))).serve(in, out);
+        new JobWorker(functions, new TimeSliceFile(Path.of(arguments[2])), TimeSource.system())
+            .serve(in, out);
       }
     } catch (Exception | Error e) {
       LoggerFactory.getLogger(WorkerMain.class).error("{}", e.toString(), e);

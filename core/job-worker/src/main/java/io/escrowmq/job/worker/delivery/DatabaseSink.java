@@ -8,6 +8,7 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.Received;
+import io.escrowmq.spi.storage.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,12 +51,14 @@ public final class DatabaseSink implements DeliverySink {
   private final HikariDataSource pool;
   private final Jdbi jdbi;
   private final Inbox inbox = Inbox.create();
-  private final AtomicLong nextCleanNanos =
-      new AtomicLong(System.nanoTime() + CLEAN_DELAY.toNanos());
+  private final TimeSource time;
+  private final AtomicLong nextCleanNanos;
   private volatile @Nullable TargetTable target;
 
-  DatabaseSink(DeliveredTable table, JobDestination.Jdbc database) {
+  DatabaseSink(DeliveredTable table, JobDestination.Jdbc database, TimeSource time) {
     this.table = table;
+    this.time = time;
+    this.nextCleanNanos = new AtomicLong(time.nanos() + CLEAN_DELAY.toNanos());
     this.product = DatabaseProduct.of(database.url());
     HikariConfig config = new HikariConfig();
     config.setPoolName(table.group());
@@ -77,8 +80,8 @@ public final class DatabaseSink implements DeliverySink {
    *
    * @throws IllegalArgumentException with the cause and the remedy
    */
-  public static void check(DeliveredTable table, JobDestination.Jdbc database) {
-    try (DatabaseSink sink = new DatabaseSink(table, database);
+  public static void check(DeliveredTable table, JobDestination.Jdbc database, TimeSource time) {
+    try (DatabaseSink sink = new DatabaseSink(table, database, time);
         Handle handle = sink.jdbi.open()) {
       TargetTable _ = sink.target(handle);
     } catch (DeliveryException | JdbiException | SQLException e) {
@@ -122,14 +125,14 @@ public final class DatabaseSink implements DeliverySink {
       DeliveryException failure = classify(e);
       if (!failure.isRejection()) {
         target = null;
-        nextCleanNanos.set(System.nanoTime() + CLEAN_DELAY.toNanos());
+        nextCleanNanos.set(time.nanos() + CLEAN_DELAY.toNanos());
       }
       throw failure;
     }
     long dueNanos = nextCleanNanos.get();
-    if (System.nanoTime() - dueNanos > 0
-        && nextCleanNanos.compareAndSet(dueNanos, System.nanoTime() + CLEAN_INTERVAL.toNanos())
-        && cleanInbox(Instant.now().minus(INBOX_RETENTION))) {
+    if (time.nanos() - dueNanos > 0
+        && nextCleanNanos.compareAndSet(dueNanos, time.nanos() + CLEAN_INTERVAL.toNanos())
+        && cleanInbox(Instant.ofEpochMilli(time.nowMs()).minus(INBOX_RETENTION))) {
       nextCleanNanos.set(dueNanos);
     }
   }

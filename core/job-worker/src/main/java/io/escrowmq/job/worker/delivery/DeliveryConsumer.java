@@ -8,6 +8,7 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.streams.OnPoison;
 import java.time.Duration;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ public final class DeliveryConsumer implements AutoCloseable {
 
   private final DeliveredTable table;
   private final DeliverySink sink;
+  private final TimeSource time;
   private final Subscription subscription;
   private final LongAdder delivered = new LongAdder();
   private final LongAdder rejected = new LongAdder();
@@ -53,11 +55,14 @@ public final class DeliveryConsumer implements AutoCloseable {
 
   private volatile boolean closing;
   private volatile String lastRejection = "";
-  private volatile long lastHealthyMs = System.currentTimeMillis();
+  private volatile long lastHealthyMs;
 
   private record PendingRetry(String cause, boolean rejection, long sinceMs, long dueMs) {}
 
-  private DeliveryConsumer(EscrowClient client, DeliveredTable table, DeliverySink sink) {
+  private DeliveryConsumer(
+      EscrowClient client, DeliveredTable table, DeliverySink sink, TimeSource time) {
+    this.time = time;
+    this.lastHealthyMs = time.nowMs();
     this.table = table;
     this.sink = sink;
     this.subscription =
@@ -73,19 +78,20 @@ public final class DeliveryConsumer implements AutoCloseable {
 
   /** Starts delivering. The destination need not be available. */
   public static DeliveryConsumer start(
-      EscrowClient client, DeliveredTable table, JobDestination destination) {
+      EscrowClient client, DeliveredTable table, JobDestination destination, TimeSource time) {
     return new DeliveryConsumer(
         client,
         table,
         switch (destination) {
-          case JobDestination.Http http -> new WebHookSink(table, http, client::send);
-          case JobDestination.Jdbc database -> new DatabaseSink(table, database);
-        });
+          case JobDestination.Http http -> new WebHookSink(table, http, client::send, time);
+          case JobDestination.Jdbc database -> new DatabaseSink(table, database, time);
+        },
+        time);
   }
 
   /** Returns the counters, and the oldest failure that still blocks a queue. */
   public DeliveryReport report() {
-    long nowMs = System.currentTimeMillis();
+    long nowMs = time.nowMs();
     retries.values().removeIf(it -> nowMs - it.dueMs() > FAILURE_EXPIRY.toMillis());
     String brokerError = subscription.lastError().map(Throwable::getMessage).orElse("");
     if (brokerError.isEmpty()) {
@@ -146,7 +152,7 @@ public final class DeliveryConsumer implements AutoCloseable {
 
   /** The backoff equals the time since the first failure, so it doubles with each attempt. */
   private Verdict retry(Received message, DeliveryException failure) {
-    long nowMs = System.currentTimeMillis();
+    long nowMs = time.nowMs();
     PendingRetry previous = retries.get(message.id());
     long sinceMs = previous == null ? nowMs : previous.sinceMs();
     long backoffMs =

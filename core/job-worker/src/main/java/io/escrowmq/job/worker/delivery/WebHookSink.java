@@ -6,6 +6,7 @@ import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
+import io.escrowmq.spi.storage.TimeSource;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -45,6 +46,7 @@ final class WebHookSink implements DeliverySink {
   private final DeliveredTable table;
   private final JobDestination.Http destination;
   private final Consumer<Outgoing> answers;
+  private final TimeSource time;
   private final String contentType;
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -52,7 +54,12 @@ final class WebHookSink implements DeliverySink {
           .followRedirects(HttpClient.Redirect.NEVER)
           .build();
 
-  WebHookSink(DeliveredTable table, JobDestination.Http destination, Consumer<Outgoing> answers) {
+  WebHookSink(
+      DeliveredTable table,
+      JobDestination.Http destination,
+      Consumer<Outgoing> answers,
+      TimeSource time) {
+    this.time = time;
     this.table = table;
     this.destination = destination;
     this.answers = answers;
@@ -85,7 +92,7 @@ final class WebHookSink implements DeliverySink {
               response
                   .headers()
                   .firstValue("Retry-After")
-                  .map(it -> retryAfter(it, Instant.now()))
+                  .map(it -> retryAfter(it, Instant.ofEpochMilli(time.nowMs())))
                   .orElse(Duration.ZERO));
     }
     if (!table.delivery().answers().isEmpty() && body.size() > 0) {
@@ -105,7 +112,7 @@ final class WebHookSink implements DeliverySink {
     // The id is escaped, including its dots, because producers can choose any id and dots separate
     // the parts of the signed text.
     String id = URLEncoder.encode(message.id(), UTF_8).replace(".", "%2E");
-    String timestamp = Long.toString(Instant.now().getEpochSecond());
+    String timestamp = Long.toString(time.nowMs() / 1000);
     return HttpRequest.newBuilder(URI.create(destination.url()))
         .header("Content-Type", contentType)
         .header("User-Agent", "EscrowMQ")

@@ -7,6 +7,7 @@ import io.escrowmq.job.worker.delivery.DatabaseSink;
 import io.escrowmq.job.worker.delivery.DeliveredTable;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.CompiledScript;
 import io.escrowmq.sql.Sql;
 import io.escrowmq.sql.SqlFunction;
@@ -37,9 +38,11 @@ public final class ScriptPlanner {
       "CREATE TABLE a (n INT); INSERT INTO b SELECT n + 1 AS m FROM a WHERE n > 0;";
 
   private final List<SqlFunction> functions;
+  private final TimeSource time;
   private final Map<Long, TrialSession> sessions = new HashMap<>();
 
-  public ScriptPlanner(List<SqlFunction> functions) {
+  public ScriptPlanner(List<SqlFunction> functions, TimeSource time) {
+    this.time = time;
     this.functions = functions;
   }
 
@@ -82,7 +85,8 @@ public final class ScriptPlanner {
         DatabaseSink.check(
             new DeliveredTable(
                 it.job(), it.delivery(), Sql.compile(it.job(), it.script(), functions)),
-            it.database());
+            it.database(),
+            time);
         yield new PlannerResponse.Done();
       }
       case PlannerRequest.ListInputs it ->

@@ -9,6 +9,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.Sql;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -52,7 +53,7 @@ abstract class DatabaseSinkContract {
   void insertsEachMessageOnce() {
     Received first = message("1", "a'); --", "123456789012345678.91");
     Received second = message("2", "b", "2.00");
-    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database, TimeSource.system())) {
       sink.deliver(List.of(first, second));
       sink.deliver(List.of(second, message("3", "b", "2.00"), first));
       sink.deliver(List.of(first));
@@ -65,7 +66,8 @@ abstract class DatabaseSinkContract {
   @Test
   void aNewEpochInsertsAMessageAgain() {
     for (long epoch : List.of(0L, 7L, 7L)) {
-      try (DatabaseSink sink = new DatabaseSink(table(COLUMNS, epoch, ""), database)) {
+      try (DatabaseSink sink =
+          new DatabaseSink(table(COLUMNS, epoch, ""), database, TimeSource.system())) {
         sink.deliver(List.of(message("1", "a", "1.00")));
       }
     }
@@ -77,7 +79,7 @@ abstract class DatabaseSinkContract {
   @Test
   void aRedeliveryDoesNotUndoAnUpsert() {
     handle.execute("create unique index by_shop on revenue (shop)");
-    try (DatabaseSink sink = new DatabaseSink(table(KEYED), database)) {
+    try (DatabaseSink sink = new DatabaseSink(table(KEYED), database, TimeSource.system())) {
       sink.deliver(List.of(message("1", "a", "null"), message("2", "a", "2.00")));
       sink.deliver(List.of(message("1", "a", "null")));
       assertThatThrownBy(() -> table(KEYED).values(new byte[0]))
@@ -89,7 +91,7 @@ abstract class DatabaseSinkContract {
   @Test
   void aBadRowIsRejectedAndAMissingTableIsAnOutage() {
     Received good = message("1", "a", "1.00");
-    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database, TimeSource.system())) {
       assertFails(sink, true, good, message("2", "longer than ten", "1.00"));
       assertFails(sink, true, good, message("2", "b", "1.001"));
       assertThat(rows()).isEmpty();
@@ -103,12 +105,14 @@ abstract class DatabaseSinkContract {
 
   @Test
   void theCheckNamesTheMismatch() {
-    DatabaseSink.check(table(COLUMNS), database);
-    assertThatThrownBy(() -> DatabaseSink.check(table("total DECIMAL(20,3)"), database))
+    DatabaseSink.check(table(COLUMNS), database, TimeSource.system());
+    assertThatThrownBy(
+            () -> DatabaseSink.check(table("total DECIMAL(20,3)"), database, TimeSource.system()))
         .hasMessageContaining("would round");
-    assertThatThrownBy(() -> DatabaseSink.check(table("town STRING"), database))
+    assertThatThrownBy(
+            () -> DatabaseSink.check(table("town STRING"), database, TimeSource.system()))
         .hasMessageContaining("has no column town");
-    assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database))
+    assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database, TimeSource.system()))
         .hasMessageContaining("no primary key");
     assertThatThrownBy(() ->
             DatabaseSink.check(
@@ -119,7 +123,7 @@ abstract class DatabaseSinkContract {
                 database))
         .hasMessageContaining("every intermediate result");
     handle.execute("drop table escrow_inbox");
-    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database))
+    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, TimeSource.system()))
         .hasMessageContaining("inbox ddl");
   }
 
@@ -127,7 +131,7 @@ abstract class DatabaseSinkContract {
   void cleansOnlyItsOwnOldInboxRows() {
     handle.execute(
         "insert into escrow_inbox values ('books-revenue', 'a', 1, null), ('other', 'b', 2, null), ('books-revenue', 'c', 9, null)");
-    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database, TimeSource.system())) {
       assertThat(sink.cleanInbox(Instant.ofEpochMilli(5))).isFalse();
     }
     assertThat(handle.select("select processed_at_ms from escrow_inbox").mapTo(Long.class).set())

@@ -10,6 +10,7 @@ import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.Sql;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,7 +66,8 @@ final class WebHookSinkTest {
             table,
             new JobDestination.Http(
                 "http://127.0.0.1:" + receiver.getAddress().getPort(), KEY, 60_000),
-            it -> answers.add(Received.of(it, 1).text()))) {
+            it -> answers.add(Received.of(it, 1).text()),
+            TimeSource.system())) {
       sink.deliver(List.of(message));
     } finally {
       receiver.stop(0);
