@@ -268,7 +268,6 @@ public final class ChecksFile {
         "The transaction checks are misconfigured",
         origins.getOrDefault(key, "escrowmq.transactions.checks-file=" + file),
         why,
-        remedy,
-        null);
+        remedy);
   }
 }

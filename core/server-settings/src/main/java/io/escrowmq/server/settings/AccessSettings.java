@@ -2,7 +2,6 @@ package io.escrowmq.server.settings;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -29,9 +28,6 @@ public record AccessSettings(
 
   /** Returns the allowed host names as a list. */
   public List<String> allowedHostNames() {
-    return Arrays.stream(allowedHosts.split(",", -1))
-        .map(String::strip)
-        .filter(name -> !name.isEmpty())
-        .toList();
+    return ListSetting.split(allowedHosts, ",");
   }
 }

@@ -127,7 +127,7 @@ public final class ArchiveOptionsFactory {
   private static void require(boolean satisfied, String setting, String why, String remedy) {
     if (!satisfied) {
       throw new NodeStartException(
-          "The archive's settings are invalid", PREFIX + setting, why, remedy, null);
+          "The archive's settings are invalid", PREFIX + setting, why, remedy);
     }
   }
 }

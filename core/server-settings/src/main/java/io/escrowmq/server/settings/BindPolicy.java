@@ -46,8 +46,7 @@ final class BindPolicy {
           "No address to advertise",
           "escrowmq.bind-address=" + settings.bindAddress(),
           "clients cannot connect to a wildcard address",
-          "Set escrowmq.advertised-address to the host name that clients use.",
-          null);
+          "Set escrowmq.advertised-address to the host name that clients use.");
     }
     List<String> missing = missingProtections(settings, bind.isLoopbackAddress(), open);
     if (missing.isEmpty()) {
@@ -65,8 +64,7 @@ final class BindPolicy {
           "Configure the missing protection, keep the loopback address, or accept the risk"
               + " with "
               + OVERRIDE
-              + "=true.",
-          null);
+              + "=true.");
     }
     return Optional.of(
         "INSECURE: listening on %s because %s=true, although %s"

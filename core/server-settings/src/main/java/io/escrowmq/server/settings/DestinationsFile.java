@@ -246,7 +246,6 @@ public final class DestinationsFile {
         "The destinations of SQL jobs are misconfigured",
         "escrowmq.jobs.destinations-file=" + file,
         why,
-        remedy,
-        null);
+        remedy);
   }
 }

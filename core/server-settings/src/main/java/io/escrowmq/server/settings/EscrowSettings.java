@@ -7,7 +7,6 @@ import io.escrowmq.node.EscrowNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -113,7 +112,7 @@ public record EscrowSettings(
       @DefaultValue("6s") Duration lease) {
 
     public Cluster {
-      List<String> further = names(moreBrokerNames);
+      List<String> further = ListSetting.split(moreBrokerNames, ",");
       List<String> all = new ArrayList<>(List.of(brokerName));
       all.addAll(further);
       RangeValidator.of(PREFIX + ".cluster.")
@@ -134,14 +133,7 @@ public record EscrowSettings(
 
     /** Returns the additional broker names. */
     public List<String> additionalBrokerNames() {
-      return names(moreBrokerNames);
-    }
-
-    private static List<String> names(String text) {
-      return Arrays.stream(text.split(",", -1))
-          .map(String::strip)
-          .filter(name -> !name.isEmpty())
-          .toList();
+      return ListSetting.split(moreBrokerNames, ",");
     }
   }
 

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,9 +119,7 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
 
   private static List<String> members(EscrowSettings settings) {
     String members = settings.storage().options().getOrDefault(MEMBERS, "");
-    return settings.cluster().shards() == 0
-        ? List.of()
-        : Stream.of(members.split(",", -1)).map(String::strip).filter(it -> !it.isEmpty()).toList();
+    return settings.cluster().shards() == 0 ? List.of() : ListSetting.split(members, ",");
   }
 
   private static String host(String member) {
@@ -165,7 +162,7 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
 
   private static NodeStartException problem(String where, String why, String remedy) {
     return new NodeStartException(
-        "Other machines may not be able to reach this server", where, why, remedy, null);
+        "Other machines may not be able to reach this server", where, why, remedy);
   }
 
   private static String text(List<InetAddress> addresses) {

@@ -42,8 +42,7 @@ public record JobSettings(
           "The functions of SQL jobs cannot be read",
           "escrowmq.jobs.functions-dir=" + functionsDir,
           "there is no such folder",
-          "Specify the folder that contains the jars.",
-          null);
+          "Specify the folder that contains the jars.");
     }
   }
 }

@@ -41,9 +41,7 @@ public record LdapSettings(
 
   /** Returns the directory servers, in the order in which they are tried. */
   public List<String> urls() {
-    return url == null
-        ? List.of()
-        : Stream.of(url.split("[,\\s]+", -1)).filter(one -> !one.isEmpty()).toList();
+    return ListSetting.split(url, "[,\\s]+");
   }
 
   /** Reads the password of {@link #bindDn}; empty if there is none. */

@@ -256,7 +256,6 @@ final class LoginSettingsCheck {
   }
 
   private static NodeStartException invalid(String setting, String why, String remedy) {
-    return new NodeStartException(
-        "The log-in of operators is not set up", setting, why, remedy, null);
+    return new NodeStartException("The log-in of operators is not set up", setting, why, remedy);
   }
 }

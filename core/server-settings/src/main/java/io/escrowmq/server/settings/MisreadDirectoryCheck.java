@@ -38,8 +38,7 @@ final class MisreadDirectoryCheck {
                   + name
                   + "' does, and that name is a misreading of the same setting",
               "If it holds your messages, rename it: mv '%s' '%s'. Otherwise remove it."
-                  .formatted(name, intended),
-              null);
+                  .formatted(name, intended));
         });
   }
 

@@ -48,7 +48,7 @@ public record OidcSettings(
 
   /** Returns the scopes to request. */
   public List<String> scopeNames() {
-    return Stream.of(scopes.split("[,\\s]+", -1)).filter(one -> !one.isEmpty()).toList();
+    return ListSetting.split(scopes, "[,\\s]+");
   }
 
   /** Reads the client's secret; empty for a public client. */

@@ -1,7 +1,6 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.spi.protocol.security.Role;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +23,7 @@ public record RoleGroups(
           case SETTLE -> settle;
           case ADMIN -> admin;
         };
-    return groups == null
-        ? List.of()
-        : Arrays.stream(groups.split(";", -1))
-            .map(String::strip)
-            .filter(group -> !group.isEmpty())
-            .toList();
+    return ListSetting.split(groups, ";");
   }
 
   /** Whether no group grants any role. */

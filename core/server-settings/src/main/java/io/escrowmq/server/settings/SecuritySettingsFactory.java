@@ -30,8 +30,7 @@ final class SecuritySettingsFactory {
           "The four-eyes rule needs users",
           "escrowmq.transactions.four-eyes",
           "without escrowmq.security.enabled anyone can claim to be a second operator",
-          "Enable security (see docs/operating/security.md), or disable the rule.",
-          null);
+          "Enable security (see docs/operating/security.md), or disable the rule.");
     }
     SecuritySettings _ = from(settings.security());
   }
@@ -43,6 +42,15 @@ final class SecuritySettingsFactory {
    *     administrator's secret is missing or too short, or the key file cannot be used
    */
   static SecuritySettings from(AccessSettings security) {
+    return new SecuritySettings(
+        security.enabled(),
+        administrator(security),
+        security.secretsReadable(),
+        security.auditRetention(),
+        keys(security));
+  }
+
+  private static Optional<User> administrator(AccessSettings security) {
     String name = security.adminUser();
     if (name == null || name.isBlank()) {
       if (security.enabled()) {
@@ -52,12 +60,7 @@ final class SecuritySettingsFactory {
             "Set escrowmq.security.admin-user, and set escrowmq.security.admin-secret-file"
                 + " to a file that contains the user's secret.");
       }
-      return new SecuritySettings(
-          false,
-          Optional.empty(),
-          security.secretsReadable(),
-          security.auditRetention(),
-          keys(security));
+      return Optional.empty();
     }
     if (!name.matches("[A-Za-z0-9_.@%|-]{1,64}")) {
       throw invalid(
@@ -75,13 +78,7 @@ final class SecuritySettingsFactory {
               + " characters in a file, and set escrowmq.security.admin-secret-file to that"
               + " file.");
     }
-    User admin = new User(name, secret, User.Type.SUPER, User.Status.ENABLED);
-    return new SecuritySettings(
-        security.enabled(),
-        Optional.of(admin),
-        security.secretsReadable(),
-        security.auditRetention(),
-        keys(security));
+    return Optional.of(new User(name, secret, User.Type.SUPER, User.Status.ENABLED));
   }
 
   private static KeyRingSource keys(AccessSettings security) {
@@ -108,6 +105,6 @@ final class SecuritySettingsFactory {
   }
 
   private static NodeStartException invalid(String where, String why, String remedy) {
-    return new NodeStartException("Security is not set up", where, why, remedy, null);
+    return new NodeStartException("Security is not set up", where, why, remedy);
   }
 }

@@ -121,11 +121,7 @@ final class SiteSettingsFactory {
   }
 
   private RemoteServers remote(String user) {
-    List<String> addresses =
-        Stream.of(Objects.requireNonNullElse(options.servers(), "").split("[;,]", -1))
-            .map(String::strip)
-            .filter(it -> !it.isEmpty())
-            .toList();
+    List<String> addresses = ListSetting.split(options.servers(), "[;,]");
     Path authority = options.tlsAuthority();
     boolean tls =
         Objects.requireNonNullElse(

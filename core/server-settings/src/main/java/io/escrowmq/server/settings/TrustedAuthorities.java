@@ -1,15 +1,14 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.certificates.TlsIdentity;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.pem.PemContent;
 
@@ -30,17 +29,11 @@ public final class TrustedAuthorities {
       if (file == null) {
         return SSLContext.getDefault();
       }
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (X509Certificate certificate :
-          Objects.requireNonNull(PemContent.of(TextFileReader.read(file))).getCertificates()) {
-        trusted.setCertificateEntry("authority-" + trusted.size(), certificate);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
+      TrustManager trust =
+          TlsIdentity.trustManager(
+              Objects.requireNonNull(PemContent.of(TextFileReader.read(file))).getCertificates());
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(null, new TrustManager[] {trust}, null);
       return context;
     } catch (IOException | GeneralSecurityException | IllegalStateException e) {
       throw new NodeStartException(

@@ -59,8 +59,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
               "command line",
               "settings are given as --key=value",
               "For example, write --escrowmq.data-dir=./data. Commands for a running server"
-                  + " begin with 'cli'.",
-              null));
+                  + " begin with 'cli'."));
     }
     for (String name : arguments.getPropertyNames()) {
       if (KNOWN_ARGUMENT_PREFIXES.stream().noneMatch(name::startsWith)) {
@@ -99,7 +98,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
   }
 
   private static NodeStartException unknown(String name, String where, String why, String remedy) {
-    return new NodeStartException("Unknown setting '" + name + "'", where, why, remedy, null);
+    return new NodeStartException("Unknown setting '" + name + "'", where, why, remedy);
   }
 
   private String remedy(String key, String dashes, boolean variable) {
