@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.security.PathLevels;
 import io.escrowmq.spi.protocol.security.Resource;
-import io.escrowmq.spi.protocol.security.ResourceType;
 import io.escrowmq.spi.storage.Message;
 import java.net.URLDecoder;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class DevicePaths {
    * would mean that the path has only one level. No other path has this tag, because paths cannot
    * contain wildcards.
    */
-  private static final String EMPTY_TAG = "+";
+  private static final String EMPTY_TAG = ONE;
 
   private static final int MAX_TOPIC_LENGTH = 127;
 
@@ -60,7 +59,7 @@ public final class DevicePaths {
    */
   public static void checkPath(String path) {
     check("path", path);
-    if (path.contains(ONE) || path.contains(ALL)) {
+    if (PathLevels.hasWildcard(path)) {
       throw invalid("the path '" + path + "' has a wildcard", "Use + and # in filters only.");
     }
   }
@@ -74,9 +73,7 @@ public final class DevicePaths {
     check("filter", filter);
     List<String> levels = levels(filter);
     for (int i = 0; i < levels.size(); i++) {
-      String level = levels.get(i);
-      boolean wildcard = level.equals(ONE) || (level.equals(ALL) && i == levels.size() - 1);
-      if (!wildcard && (level.contains(ONE) || level.contains(ALL))) {
+      if (PathLevels.hasMisplacedWildcard(levels, i)) {
         throw invalid(
             "the filter '" + filter + "' has a wildcard in the wrong place",
             "Write + as a level of its own, and # as the last level.");
@@ -169,11 +166,7 @@ public final class DevicePaths {
     }
     try {
       String level = URLDecoder.decode(topic, UTF_8);
-      boolean plain =
-          isPrintable(level)
-              && !level.contains("/")
-              && !level.contains(ONE)
-              && !level.contains(ALL);
+      boolean plain = isPrintable(level) && !level.contains("/") && !PathLevels.hasWildcard(level);
       return plain && name(level).equals(topic) ? Optional.of(level) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
@@ -257,9 +250,7 @@ public final class DevicePaths {
    * other levels.
    */
   public static Resource resourceOf(String path) {
-    int slash = path.indexOf('/');
-    return new Resource(
-        ResourceType.TOPIC, topicOf(path) + (slash < 0 ? "" : path.substring(slash)));
+    return PathLevels.resourceOf(path);
   }
 
   private static BrokerException invalid(String what, String remedy) {

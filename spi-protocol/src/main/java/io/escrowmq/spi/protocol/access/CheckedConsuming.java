@@ -10,7 +10,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -64,32 +63,21 @@ record CheckedConsuming(
     if (!MessageOrigin.isRetryOrDeadLetter(request.queue().topic()) || messages.isEmpty()) {
       return answer;
     }
-    int allowed = 0;
-    Optional<String> refusal = Optional.empty();
-    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB);
-    while (refusal.isEmpty() && allowed < messages.size()) {
-      refusal = permissions.refusal(messages.get(allowed));
-      allowed += refusal.isEmpty() ? 1 : 0;
-    }
-    if (refusal.isEmpty()) {
+    List<Message> allowed = permissionChecker.consumablePrefix(messages, answer::close);
+    if (allowed.size() == messages.size()) {
       return answer;
-    }
-    if (allowed == 0) {
-      answer.close();
-      throw permissionChecker.rejection(
-          RetryOffsetGuard.blockedReason(messages.getFirst(), refusal.get()));
     }
     return new PullAnswer(
         answer.status(),
-        messages.subList(0, allowed),
-        messages.get(allowed).queueOffset(),
+        allowed,
+        messages.get(allowed.size()).queueOffset(),
         answer.bounds(),
         answer.source());
   }
 
   private void require(PullRequest request) {
-    permissionChecker.requireTopic(request.queue().topic(), PermissionChecker.SUB);
-    permissionChecker.requireGroup(request.consumerGroup(), PermissionChecker.SUB);
+    permissionChecker.requireTopicAndGroup(
+        request.queue().topic(), request.consumerGroup(), PermissionChecker.SUB);
   }
 
   @Override

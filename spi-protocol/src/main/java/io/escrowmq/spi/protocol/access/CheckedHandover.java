@@ -24,8 +24,8 @@ record CheckedHandover(QueueHandover handover, PermissionChecker permissionCheck
   public CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue) {
     return PermissionChecker.checkThenCall(
         () -> {
-          permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE);
-          permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+          permissionChecker.requireTopicAndGroup(
+              queue.topic(), consumerGroup, PermissionChecker.DESCRIBE);
         },
         () -> handover.turn(consumerGroup, clientId, queue));
   }

@@ -62,7 +62,7 @@ record CheckedJobs(JobAdmin jobs, PermissionChecker permissionChecker) implement
   @Override
   public void put(StoredJob job) {
     validate(job);
-    asAuthor(() -> jobs.put(job));
+    permissionChecker.runAsAuthor(() -> jobs.put(job));
   }
 
   @Override
@@ -79,19 +79,19 @@ record CheckedJobs(JobAdmin jobs, PermissionChecker permissionChecker) implement
             .isPresent();
     requireToChange(
         name, completesCreation ? PermissionChecker.CREATE_OR_UPDATE : PermissionChecker.UPDATE);
-    asAuthor(() -> jobs.control(name, change));
+    permissionChecker.runAsAuthor(() -> jobs.control(name, change));
   }
 
   @Override
   public void prepareRemoval(String name) {
     requireToChange(name, PermissionChecker.DELETE);
-    asAuthor(() -> jobs.prepareRemoval(name));
+    permissionChecker.runAsAuthor(() -> jobs.prepareRemoval(name));
   }
 
   @Override
   public void remove(String name) {
     requireToChange(name, PermissionChecker.DELETE);
-    asAuthor(() -> jobs.remove(name));
+    permissionChecker.runAsAuthor(() -> jobs.remove(name));
   }
 
   private void requireToChange(String name, Set<Action> anyOf) {
@@ -104,13 +104,5 @@ record CheckedJobs(JobAdmin jobs, PermissionChecker permissionChecker) implement
     return job.plan().topicsRead().stream()
         .flatMap(topic -> permissionChecker.denial(Resource.topic(topic), anyOf).stream())
         .findFirst();
-  }
-
-  private void asAuthor(Runnable change) {
-    boolean _ =
-        permissionChecker.asAuthor(() -> {
-          change.run();
-          return true;
-        });
   }
 }

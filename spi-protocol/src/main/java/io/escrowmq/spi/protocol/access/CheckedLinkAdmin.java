@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Checks one operator's permissions on links. A status contains no message contents. */
 record CheckedLinkAdmin(LinkAdmin admin, PermissionChecker permissionChecker) implements LinkAdmin {
@@ -24,40 +23,35 @@ record CheckedLinkAdmin(LinkAdmin admin, PermissionChecker permissionChecker) im
 
   @Override
   public void register(String site) {
-    run("add a site", () -> admin.register(site));
+    requireToChange("add a site");
+    permissionChecker.runAsAuthor(() -> admin.register(site));
   }
 
   @Override
   public void skip(String site, LinkStatus.QueueStatus queue) {
-    run("skip a message of a link", () -> admin.skip(site, queue));
+    requireToChange("skip a message of a link");
+    permissionChecker.runAsAuthor(() -> admin.skip(site, queue));
   }
 
   @Override
   public boolean resume(String site, long fromMs) {
-    return change("resume a link", () -> admin.resume(site, fromMs));
+    requireToChange("resume a link");
+    return permissionChecker.asAuthor(() -> admin.resume(site, fromMs));
   }
 
   @Override
   public boolean remove(String site, boolean forget) {
-    return change("remove a site", () -> admin.remove(site, forget));
+    requireToChange("remove a site");
+    return permissionChecker.asAuthor(() -> admin.remove(site, forget));
   }
 
   @Override
   public boolean release(String topic) {
-    return change("release a topic", () -> admin.release(topic));
+    requireToChange("release a topic");
+    return permissionChecker.asAuthor(() -> admin.release(topic));
   }
 
-  private void run(String operation, Runnable action) {
-    boolean _ =
-        change(
-            operation,
-            () -> {
-              action.run();
-              return true;
-            });
-  }
-
-  private <T> T change(String operation, Supplier<T> action) {
+  private void requireToChange(String operation) {
     permissionChecker.requireRole(Role.OPERATE, operation);
     if (permissionChecker.hasDeniedTopics()) {
       throw permissionChecker.rejection(
@@ -65,6 +59,5 @@ record CheckedLinkAdmin(LinkAdmin admin, PermissionChecker permissionChecker) im
                   + " access to some topics")
               .formatted(permissionChecker.user().name(), operation));
     }
-    return permissionChecker.asAuthor(action);
   }
 }

@@ -18,15 +18,15 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed) {
-    permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE);
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    permissionChecker.requireTopicAndGroup(
+        queue.topic(), consumerGroup, PermissionChecker.DESCRIBE);
     return offsets.committed(consumerGroup, queue, zeroIfUntrimmed);
   }
 
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
-    permissionChecker.requireTopic(queue.topic(), PermissionChecker.SUB_OR_UPDATE);
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB_OR_UPDATE);
+    permissionChecker.requireTopicAndGroup(
+        queue.topic(), consumerGroup, PermissionChecker.SUB_OR_UPDATE);
     new RetryOffsetGuard(offsets, permissionChecker).require(consumerGroup, queue, offset);
     offsets.commit(consumerGroup, queue, offset);
   }

@@ -87,8 +87,7 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
 
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
-    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    permissionChecker.requireTopicAndGroup(topic, consumerGroup, PermissionChecker.DESCRIBE);
     return popping.waiting(consumerGroup, topic, queue);
   }
 
@@ -129,7 +128,6 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
   }
 
   private void require(String consumerGroup, String topic) {
-    permissionChecker.requireTopic(topic, PermissionChecker.SUB);
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
+    permissionChecker.requireTopicAndGroup(topic, consumerGroup, PermissionChecker.SUB);
   }
 }

@@ -29,11 +29,7 @@ record CheckedQuotas(QuotaAdmin quotas, PermissionChecker permissionChecker) imp
   @Override
   public void put(QuotaEntity entity, QuotaLimits limits) {
     permissionChecker.requireRole(Role.ADMIN, "change quotas");
-    boolean _ =
-        permissionChecker.asAuthor(() -> {
-          quotas.put(entity, limits);
-          return true;
-        });
+    permissionChecker.runAsAuthor(() -> quotas.put(entity, limits));
   }
 
   @Override

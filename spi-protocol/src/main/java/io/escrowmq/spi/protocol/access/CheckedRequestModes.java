@@ -11,8 +11,7 @@ record CheckedRequestModes(RequestModes modes, PermissionChecker permissionCheck
 
   @Override
   public Optional<Mode> find(String consumerGroup, String topic) {
-    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    permissionChecker.requireTopicAndGroup(topic, consumerGroup, PermissionChecker.DESCRIBE);
     return modes.find(consumerGroup, topic);
   }
 

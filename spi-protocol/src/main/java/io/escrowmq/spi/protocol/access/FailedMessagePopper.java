@@ -4,9 +4,7 @@ import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.storage.Message;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -37,19 +35,7 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
    * that is the first message. Omitted messages that were leased are redelivered automatically.
    */
   PopAnswer allowed(PopAnswer answer) {
-    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB);
-    List<Message> allowed = new ArrayList<>();
-    for (Message message : answer.messages()) {
-      Optional<String> refusal = permissions.refusal(message);
-      if (refusal.isPresent() && allowed.isEmpty()) {
-        answer.close();
-        throw permissionChecker.rejection(RetryOffsetGuard.blockedReason(message, refusal.get()));
-      }
-      if (refusal.isPresent()) {
-        break;
-      }
-      allowed.add(message);
-    }
+    List<Message> allowed = permissionChecker.consumablePrefix(answer.messages(), answer::close);
     return new PopAnswer(answer.status(), allowed, answer.lease(), answer.rest(), answer.sources());
   }
 

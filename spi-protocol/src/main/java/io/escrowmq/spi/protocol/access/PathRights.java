@@ -88,10 +88,8 @@ public final class PathRights {
   public void requireToShare(Caller caller, String filter, String group) {
     if (anonymous.authority().enforced()) {
       PermissionChecker permissionChecker = anonymous.forCaller(caller);
-      Optional<String> refusal = refusalToShare(permissionChecker.user(), caller, filter, group);
-      if (refusal.isPresent()) {
-        throw permissionChecker.rejection(refusal.get());
-      }
+      permissionChecker.throwIfRejected(
+          refusalToShare(permissionChecker.user(), caller, filter, group));
     }
   }
 

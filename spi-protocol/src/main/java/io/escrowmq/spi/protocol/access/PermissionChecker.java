@@ -80,10 +80,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   void require(Need need) {
-    Optional<String> refusal = user().refusal(need, caller.address());
-    if (refusal.isPresent()) {
-      throw rejection(refusal.get());
-    }
+    throwIfRejected(user().refusal(need, caller.address()));
   }
 
   void requireTopic(String topic, Set<Action> anyOf) {
@@ -97,6 +94,12 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
 
   void requireGroup(String group, Set<Action> anyOf) {
     require(Resource.group(group), anyOf);
+  }
+
+  /** Throws unless the caller has one of the permissions on the topic, and one on the group. */
+  void requireTopicAndGroup(String topic, String group, Set<Action> anyOf) {
+    requireTopic(topic, anyOf);
+    requireGroup(group, anyOf);
   }
 
   void requireCluster(Set<Action> anyOf) {
@@ -244,6 +247,15 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
+  /** Like {@link #asAuthor}, for a call without a result. */
+  void runAsAuthor(Runnable call) {
+    boolean _ =
+        asAuthor(() -> {
+          call.run();
+          return true;
+        });
+  }
+
   /**
    * Throws if an ACL entry denies the caller reading the message or sending to its origin topics.
    */
@@ -268,6 +280,25 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
       reason = reason.or(() -> why);
     }
     reason.ifPresent(this::reportOmission);
+    return allowed;
+  }
+
+  /**
+   * Returns the messages of a retry or dead-letter topic that precede the first message that the
+   * caller may not consume. If the caller may not consume the very first message, runs {@code
+   * close} and throws.
+   */
+  List<Message> consumablePrefix(List<Message> all, Runnable close) {
+    MessagePermissions permissions = messages(SUB);
+    List<Message> allowed =
+        all.stream().takeWhile(it -> permissions.refusal(it).isEmpty()).toList();
+    if (allowed.isEmpty() && !all.isEmpty()) {
+      String reason =
+          RetryOffsetGuard.blockedReason(
+              all.getFirst(), permissions.refusal(all.getFirst()).orElseThrow());
+      close.run();
+      throw rejection(reason);
+    }
     return allowed;
   }
 

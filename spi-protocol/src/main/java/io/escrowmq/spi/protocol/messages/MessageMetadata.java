@@ -20,12 +20,6 @@ public final class MessageMetadata {
    */
   public static final String CONTENT_TYPE = "Content-Type";
 
-  /** The trace and the parent span (source: W3C Trace Context). */
-  public static final String TRACE_PARENT = TraceContext.PARENT;
-
-  /** Vendor data that accompanies {@link #TRACE_PARENT}. */
-  public static final String TRACE_STATE = TraceContext.STATE;
-
   /** The prefix of CloudEvents attributes, as in the CloudEvents SDK's converter for Spring. */
   public static final String CLOUD_EVENTS_PREFIX = "ce-";
 

@@ -1,8 +1,5 @@
 package io.escrowmq.spi.protocol.security;
 
-import static io.escrowmq.spi.protocol.security.PathLevels.ALL;
-import static io.escrowmq.spi.protocol.security.PathLevels.ONE;
-
 import io.escrowmq.spi.protocol.security.ResourcePattern.Match;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +56,7 @@ public final class EntryValidator {
 
   private static Optional<Problem> ofOtherName(ResourcePattern pattern) {
     String name = pattern.name();
-    return name.contains(ONE) || name.contains(ALL) || PathRule.isPlaceholder(name)
+    return PathLevels.hasWildcard(name) || PathRule.isPlaceholder(name)
         ? problem(
             pattern,
             "has a wildcard or placeholder that only device paths support",
@@ -95,10 +92,7 @@ public final class EntryValidator {
   private static Optional<Problem> ofWildcards(ResourcePattern pattern, boolean forDevices) {
     List<String> levels = PathLevels.of(pattern.name());
     for (int i = 0; i < levels.size(); i++) {
-      String level = levels.get(i);
-      boolean last = i == levels.size() - 1;
-      boolean wildcard = level.equals(ONE) || (level.equals(ALL) && last);
-      if (!wildcard && hasWildcard(level) && !level.startsWith("%RETRY%")) {
+      if (PathLevels.hasMisplacedWildcard(levels, i) && !levels.get(i).startsWith("%RETRY%")) {
         return problem(
             pattern,
             "has a wildcard in the wrong place",
@@ -111,10 +105,6 @@ public final class EntryValidator {
             "combines a prefix with a wildcard or placeholder",
             "Write whole levels, with + for one level and # for the remaining levels.")
         : Optional.empty();
-  }
-
-  private static boolean hasWildcard(String level) {
-    return level.contains(ONE) || level.contains(ALL);
   }
 
   private static Optional<Problem> problem(ResourcePattern pattern, String cause, String remedy) {

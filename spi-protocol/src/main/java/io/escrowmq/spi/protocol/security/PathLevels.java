@@ -30,6 +30,29 @@ public final class PathLevels {
     return Arrays.asList(path.split("/", -1));
   }
 
+  /** Whether a path, a filter or a level contains a wildcard character. */
+  public static boolean hasWildcard(String text) {
+    return text.contains(ONE) || text.contains(ALL);
+  }
+
+  /**
+   * Whether a level of a filter has a wildcard that is not the whole level, or an early {@code #}.
+   */
+  public static boolean hasMisplacedWildcard(List<String> levels, int index) {
+    String level = levels.get(index);
+    return hasWildcard(level)
+        && !level.equals(ONE)
+        && !(level.equals(ALL) && index == levels.size() - 1);
+  }
+
+  /** Returns the ACL resource of a path: the name of its topic, followed by the other levels. */
+  public static Resource resourceOf(String path) {
+    int slash = path.indexOf('/');
+    return new Resource(
+        ResourceType.TOPIC,
+        slash < 0 ? toName(path) : toName(path.substring(0, slash)) + path.substring(slash));
+  }
+
   /** Percent-encodes the characters that names do not allow, for example a dot as {@code %2E}. */
   public static String toName(String level) {
     if (level.isEmpty()) {

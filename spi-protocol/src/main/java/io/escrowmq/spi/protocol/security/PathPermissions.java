@@ -33,12 +33,7 @@ public final class PathPermissions {
 
   /** Returns the reason why the action is not allowed on the path, or empty if it is allowed. */
   public Optional<String> refusal(String path, Action action) {
-    int slash = path.indexOf('/');
-    String name =
-        slash < 0
-            ? PathLevels.toName(path)
-            : PathLevels.toName(path.substring(0, slash)) + path.substring(slash);
-    return user.refusalOfPath(new Resource(ResourceType.TOPIC, name), path, action, from, clientId);
+    return user.refusalOfPath(PathLevels.resourceOf(path), path, action, from, clientId);
   }
 
   /**

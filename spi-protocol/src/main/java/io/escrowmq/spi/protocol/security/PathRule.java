@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * An ACL entry as an MQTT topic filter, which applies to device paths only. Immutable.
@@ -91,7 +90,7 @@ record PathRule(PolicyEntry entry, List<String> levels) {
   }
 
   private static boolean isLevel(String value) {
-    return !value.isEmpty() && Stream.of("/", ONE, ALL).noneMatch(value::contains);
+    return !value.isEmpty() && !value.contains("/") && !PathLevels.hasWildcard(value);
   }
 
   /**
