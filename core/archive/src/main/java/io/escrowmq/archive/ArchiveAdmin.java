@@ -49,21 +49,25 @@ public final class ArchiveAdmin {
     return context.catalog().store().archiveId();
   }
 
-  /** Returns the current problems. Cheap. */
+  /** Returns the archive's problems that need an operator, from memory. */
   public List<ArchiveProblem> problems() {
     return context.monitor().problems();
   }
 
   /**
-   * Throws if this store is a copy that must not change the bucket, or if the bucket is not this
-   * store's.
+   * Throws unless this store may write to the bucket. A restored or copied store may not until
+   * {@link #takeOver}, and neither may a store whose {@link BucketMarker} is missing from the
+   * bucket.
    */
   public void requireOwner() {
     context.requireOwner();
     new BucketMarker(context).require();
   }
 
-  /** Returns the topics with objects or waiting messages, in name order. Needs no bucket. */
+  /**
+   * Returns the topics that have archived objects or messages waiting for upload, in name order.
+   * Reads only the store, not the bucket.
+   */
   public List<ArchivedTopic> topics() {
     Map<String, Optional<UploadBacklog>> topics = new TreeMap<>();
     context.catalog().topics().stream()
@@ -99,7 +103,7 @@ public final class ArchiveAdmin {
     return context.catalog().messageCount(context.catalog().topic(topic)) > 0;
   }
 
-  /** Whether a topic has ever had objects, or has waiting messages. */
+  /** Whether a topic has ever had archived objects, or has messages waiting for upload. */
   public boolean contains(String topic) {
     TopicRow row = context.catalog().topic(topic);
     return row.nextNumber() > 0
@@ -129,7 +133,8 @@ public final class ArchiveAdmin {
   }
 
   /**
-   * Reads objects back, starting with the given number.
+   * Verifies the next page of a topic's objects by reading them from the bucket, starting with the
+   * object that has the sequence number {@code fromNumber}.
    *
    * @param deleteUnknown whether the last page deletes the objects of this store's failed uploads
    */
@@ -141,7 +146,10 @@ public final class ArchiveAdmin {
         .verify(fromNumber, deleteUnknown);
   }
 
-  /** Lets a restored or copied store change the bucket. Returns false if it already may. */
+  /**
+   * Makes a restored or copied store the owner of the archive, which allows the store to upload and
+   * delete objects. Returns false if the store is already the owner.
+   */
   public boolean takeOver() {
     if (context.catalog().store().owner()) {
       return false;

@@ -13,7 +13,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** The components that the parts of one store's archive share. */
+/** The dependencies that the uploader, the reader and the expiry of one store's archive share. */
 record ArchiveContext(
     Storage engine,
     ArchiveCatalog catalog,
@@ -25,7 +25,10 @@ record ArchiveContext(
     LongSupplier random,
     String brokerName) {
 
-  /** Extends the engine's bounds by the archived offsets, if these reach the local ones. */
+  /**
+   * Returns a queue's offset range including its archived messages. The archived offsets count only
+   * if there is no gap between them and the engine's own range, {@code local}.
+   */
   QueueBounds bounds(QueueId queue, QueueBounds local) {
     if (local.min() == 0) {
       return local;
@@ -40,7 +43,9 @@ record ArchiveContext(
     return bounds(queue, engine.log().bounds(queue));
   }
 
-  /** Returns the log from which a queue is uploaded. */
+  /**
+   * Returns the source of a queue's uploads: the engine's log plus the queue's {@link LocalBlocks}.
+   */
   MessageLog localLog(QueueId queue) {
     return policy.blocks().extend(engine.log(), queue);
   }
@@ -52,8 +57,8 @@ record ArchiveContext(
   /**
    * Reads a part of an object, and records the result in the monitor.
    *
-   * @param part the position of a fetched block, or a negative constant for work that uses the
-   *     bucket
+   * @param part identifies the part in damage reports: the byte position of a block that is decoded
+   *     from memory, or a negative constant if {@code work} sends requests to the bucket
    */
   <T> T read(String topic, ObjectRow row, long part, Function<ObjectReader, T> work) {
     ObjectReader reader = reader(topic, row);

@@ -17,18 +17,22 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Applies retention in three steps: raises the start offsets past expired objects, marks the
- * objects without readable messages as unused, and deletes them after a delay. An object is deleted
- * before its row, so no object is forgotten. Only the deletion needs the bucket.
+ * Applies retention to archived objects in three steps: raises the start offsets past expired
+ * objects, marks the objects without readable messages as unused, and deletes them after a delay.
+ * An object is deleted from the bucket before its catalog row, so that a crash leaves no untracked
+ * object. Only the deletion needs the bucket.
  */
 record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
 
   private static final int MAX_OBJECTS_PER_STEP = 256;
 
-  /** Allows for an object store whose clock is behind. */
+  /** The wait after an object lock expires, because the object store's clock may be behind. */
   private static final long LOCK_MARGIN_MS = Duration.ofHours(1).toMillis();
 
-  /** Trims expired messages before their upload, which limits the disk use during an outage. */
+  /**
+   * Deletes the messages that have expired while waiting for upload. This limits local disk use
+   * during a long outage of the bucket.
+   */
   void expireWaiting(UploadBacklog backlog) {
     long cutoffMs = cutoffMs(backlog.topic());
     Map<Integer, Long> starts = new HashMap<>();

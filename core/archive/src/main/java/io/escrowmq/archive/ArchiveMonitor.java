@@ -41,7 +41,7 @@ final class ArchiveMonitor {
   final LongAdder fetchedBytes = new LongAdder();
   final CompressionPriority compressionPriority;
 
-  /** The objects that may be in the bucket before their rows are written. */
+  /** The objects being uploaded. They may be in the bucket before they are in the catalog. */
   final Set<ObjectName> uploadsInFlight = ConcurrentHashMap.newKeySet();
 
   private final ArchiveCatalog catalog;
@@ -53,7 +53,10 @@ final class ArchiveMonitor {
   private volatile List<UploadBacklog> backlogs = List.of();
   private volatile long topicCount;
 
-  /** The uses of the bucket, which can fail independently because of permissions. */
+  /**
+   * The kinds of bucket requests. Outages are tracked per kind, because a missing permission can
+   * affect just one kind.
+   */
   enum Operation {
     READ,
     UPLOAD,
@@ -84,7 +87,10 @@ final class ArchiveMonitor {
     return true;
   }
 
-  /** Reads a part of an object, and records the result. */
+  /**
+   * Runs a read of a part of an object, and records whether the part is damaged or the bucket is
+   * unavailable.
+   */
   <T> T read(String object, long part, Supplier<T> work) {
     try {
       T result = work.get();

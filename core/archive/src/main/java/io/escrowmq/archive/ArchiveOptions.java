@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * The configuration of an archive.
  *
  * @param url the bucket's address, for display
- * @param bucket opens a client, which its user closes
+ * @param bucket opens a new client of the bucket, which the caller must close
  * @param maxAge the retention of a topic that has none of its own
  * @param maxWait the age at which a message is uploaded even if its object is not full
  * @param objectBytes the compressed size at which an object is full
@@ -28,6 +28,9 @@ public record ArchiveOptions(
     long maxBytesPerSecond,
     boolean maxAgeConfirmed) {
 
-  /** The time for which an unused object stays, so that the backups of that time are complete. */
+  /**
+   * How long an expired object stays in the bucket, because recent backups of the store may still
+   * refer to the object.
+   */
   public static final Duration DELETION_DELAY = Duration.ofDays(7);
 }

@@ -18,7 +18,11 @@ final class ArchivePolicy implements ArchiveTier {
   private final ArchiveCatalog catalog;
   private final MessageLog localLog;
 
-  /** Until the broker supplies the rules, the engine keeps the messages of all selected topics. */
+  /**
+   * Returns a topic's retention and compaction settings. Until the broker supplies this function,
+   * every topic in {@code escrowmq.archive.topics} counts as archived, so the engine deletes none
+   * of its messages before their upload.
+   */
   private volatile Function<String, ArchiveTopicPolicy> rules = _ -> ArchiveTopicPolicy.DEFAULT;
 
   private volatile LocalBlocks blocks = LocalBlocks.NONE;

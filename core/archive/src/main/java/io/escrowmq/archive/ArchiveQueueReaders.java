@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells the engine's retention which messages of archived queues must be kept, and delegates all
- * other queues to the broker's readers. An archived message may be deleted locally if and only if
- * its object has a row in the catalog.
+ * Keeps the engine's retention from deleting messages that are not uploaded yet. A message of an
+ * archived topic may be deleted locally as soon as the catalog lists its object. For all other
+ * topics, the broker's {@link QueueReaders} decide.
  */
 record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueReaders broker)
     implements QueueReaders {

@@ -1,9 +1,9 @@
 package io.escrowmq.archive;
 
 import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.archive.catalog.ObjectRow;
-import io.escrowmq.archive.catalog.QueueMark;
-import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.UploadMark;
 import io.escrowmq.archive.format.BlockEntry;
 import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.ObjectIndex;
@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and caches archived blocks. A binary search over the rows finds the object, and the
- * object's index finds the block. Adjacent blocks of a queue are fetched as one range. Thread-safe;
- * blocks.
+ * Finds and caches archived blocks. A block is a compressed run of messages of one queue. A binary
+ * search over the catalog rows finds the object in the bucket, and the object's index finds the
+ * block. Adjacent blocks of a queue are fetched as one range. Thread-safe; blocks.
  */
 final class ArchiveReader {
 
@@ -31,7 +31,7 @@ final class ArchiveReader {
   private static final int RANGE_BYTES = 512 << 10;
   private static final int INDEX_PART = -1;
 
-  /** The estimated heap size of a message, index entry or queue mark, besides its data. */
+  /** The estimated heap overhead of one cached message, index entry or {@link UploadMark}. */
   private static final long ENTRY_BYTES = 96;
 
   private final ArchiveContext context;
@@ -97,7 +97,10 @@ final class ArchiveReader {
         });
   }
 
-  /** Returns the first offset from {@code min} on that was stored at or after an archived time. */
+  /**
+   * Returns the first archived offset, not below {@code min}, whose message was stored at or after
+   * {@code timeMs}. The time must not be later than that of the queue's last archived message.
+   */
   long offsetAt(QueueId queue, long timeMs, long min) {
     if (timeMs <= firstObject(queue, mark -> mark.endOffset() > min).firstStoreMs()) {
       return min;
@@ -116,7 +119,7 @@ final class ArchiveReader {
    * are searched, because positions differ in a copy of a store.
    */
   Optional<Message> cachedAt(long position) {
-    StoreRow store = context.catalog().store();
+    ArchiveIdentityRow store = context.catalog().store();
     return blocks
         .values(key -> store.owner() && key.object().generation() == store.generation())
         .stream()
@@ -185,7 +188,7 @@ final class ArchiveReader {
                 "the archived messages of " + queue + " expired during the read", "Try again."));
   }
 
-  private ObjectRow firstObject(QueueId queue, Predicate<QueueMark> reached) {
+  private ObjectRow firstObject(QueueId queue, Predicate<UploadMark> reached) {
     return context
         .catalog()
         .topic(queue.topic())

@@ -4,8 +4,8 @@ import io.escrowmq.archive.UploadBacklog.PendingQueue;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.catalog.ObjectRow;
-import io.escrowmq.archive.catalog.QueueMark;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.catalog.UploadMark;
 import io.escrowmq.archive.format.BlockEntry;
 import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.ObjectBuilder;
@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Uploads a topic's oldest waiting messages as one object, reads the object back, and then writes
- * its row. A failure before the row leaves an unknown object, and no gap. Thread-safe; the objects
- * of one topic must be stored in order.
+ * Uploads a topic's oldest waiting messages as one object, reads the object back, and then adds the
+ * object to the catalog. A failure before the catalog write may leave an unlisted object in the
+ * bucket, but the messages are uploaded again. Thread-safe; the objects of one topic must be stored
+ * in order.
  */
 final class ArchiveUploader {
 
@@ -38,10 +39,16 @@ final class ArchiveUploader {
 
   private final ArchiveContext context;
 
-  /** By queue, the offset below which the engine's retention waits for the upload. */
+  /**
+   * For each queue, the offset up to which the engine's retention wants to delete messages that are
+   * not uploaded yet.
+   */
   private final Map<QueueId, Long> requestedBelow = new ConcurrentHashMap<>();
 
-  /** By topic, the size that a message had in the last object. */
+  /**
+   * For each topic, the average message size in its last object, which predicts when a backlog
+   * fills an object.
+   */
   private final Map<String, Double> bytesPerMessage = new ConcurrentHashMap<>();
 
   /** The compressed blocks of an object, and the messages of its backlog that did not fit. */
@@ -51,7 +58,10 @@ final class ArchiveUploader {
     this.context = context;
   }
 
-  /** Makes a queue due, and returns false if that was already requested. Thread-safe. */
+  /**
+   * Requests the upload of a queue's messages below the offset, even if they do not fill an object.
+   * Returns false if the same request was already made. Thread-safe.
+   */
   boolean request(QueueId queue, long belowOffset) {
     return !Long.valueOf(belowOffset).equals(requestedBelow.put(queue, belowOffset));
   }
@@ -78,11 +88,11 @@ final class ArchiveUploader {
     if (blocks.isEmpty() || before.dropped()) {
       return false;
     }
-    Map<Integer, QueueMark> marks = new HashMap<>(before.marks());
+    Map<Integer, UploadMark> marks = new HashMap<>(before.marks());
     Map<Integer, Long> starts = new HashMap<>();
     for (BlockEntry block : blocks) {
-      QueueMark last =
-          marks.put(block.queue(), new QueueMark(block.endOffset(), block.lastStoreMs()));
+      UploadMark last =
+          marks.put(block.queue(), new UploadMark(block.endOffset(), block.lastStoreMs()));
       if (last == null || last.endOffset() < block.firstOffset()) {
         // The earlier messages were trimmed, or deleted while the topic was not archived.
         starts.put(block.queue(), block.firstOffset());
@@ -111,7 +121,7 @@ final class ArchiveUploader {
   }
 
   private ObjectRow store(
-      TopicRow topic, ObjectName name, PreparedObject object, Map<Integer, QueueMark> marks) {
+      TopicRow topic, ObjectName name, PreparedObject object, Map<Integer, UploadMark> marks) {
     List<BlockEntry> blocks = object.blocks();
     String fullName = name.in(context.catalog().store().archiveId(), topic.topic());
     byte[] content = object.builder().build(fullName, topic.topic(), topic.lastSha256());
@@ -130,7 +140,8 @@ final class ArchiveUploader {
   }
 
   /**
-   * Adds blocks in store time order, because engines delete the oldest data of all queues first.
+   * Reads and compresses the messages for a topic's next object. The oldest messages across all
+   * queues come first, because an engine's retention deletes in that order.
    */
   PreparedObject prepare(UploadBacklog backlog) {
     ObjectBuilder builder = new ObjectBuilder(context.monitor().compressionPriority::yieldIfLow);
@@ -162,7 +173,10 @@ final class ArchiveUploader {
         builder, blocks, new UploadBacklog(backlog.topic(), List.copyOf(oldestFirst)));
   }
 
-  /** Cuts the records at a gap, which appears if the topic becomes compacted during the read. */
+  /**
+   * Returns the records up to the first gap in their offsets. A gap appears if compaction is
+   * enabled for the topic during the read.
+   */
   private static List<Message> consecutive(List<Message> records) {
     int count = 1;
     while (count < records.size()
@@ -172,7 +186,10 @@ final class ArchiveUploader {
     return records.subList(0, count);
   }
 
-  /** A record batch that begins before the offset is stored as its remaining single messages. */
+  /**
+   * Returns the records to archive, from exactly this offset on. If the offset lies inside a record
+   * batch, returns only the rest of that batch, unpacked into single messages.
+   */
   private static List<Message> startingAt(long offset, List<Message> records) {
     Message first = records.getFirst();
     return first.queueOffset() == offset

@@ -2,8 +2,8 @@ package io.escrowmq.archive;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.archive.catalog.ObjectRow;
-import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.format.BlockEntry;
 import io.escrowmq.archive.format.MessageBlock;
@@ -23,13 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a topic's objects with their rows, one page in each call. Blocks. */
+/**
+ * Checks a topic's objects in the bucket against the checksums in the catalog, one page of objects
+ * per call. Also finds unknown objects: those that the catalog does not list. Blocks.
+ */
 record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
 
   private static final int MAX_PAGE_OBJECTS = 64;
   private static final long MAX_PAGE_BYTES = 32 << 20;
 
-  /** The number of listed objects that are searched for the messages of an unknown object. */
+  /** How many cataloged objects are searched for copies of the messages of an unlisted object. */
   private static final int MAX_COMPARED_OBJECTS = 16;
 
   private static final int WHOLE_OBJECT = -2;
@@ -136,7 +139,10 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
         .toList();
   }
 
-  /** Reads the topic's row last, because an upload can end during the verification. */
+  /**
+   * Whether an object is being uploaded or is in the catalog. The catalog is read second, so that
+   * an upload that ends between the two checks is not missed.
+   */
   private boolean isListedOrInFlight(ObjectName name) {
     if (context.monitor().uploadsInFlight.contains(name)) {
       return true;
@@ -187,7 +193,7 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   }
 
   private boolean isOwn(ObjectName name) {
-    StoreRow store = context.catalog().store();
+    ArchiveIdentityRow store = context.catalog().store();
     return store.owner() && name.generation() == store.generation();
   }
 

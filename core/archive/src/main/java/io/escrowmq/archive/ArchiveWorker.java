@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that uploads and expires. In a round the due topics take turns with a few objects
- * each, so a large backlog does not delay other topics. The thread is never interrupted, because an
- * interrupt would close the engine's files.
+ * The background thread that uploads messages and expires archived objects. In each round, the
+ * topics with a due upload are served round-robin with a few objects each, so a large backlog does
+ * not delay other topics. The thread is never interrupted, because an interrupt would close the
+ * engine's files.
  */
 final class ArchiveWorker {
 
@@ -165,7 +166,10 @@ final class ArchiveWorker {
     }
   }
 
-  /** Starts one upload, and returns the rest of the backlog if that is due too. */
+  /**
+   * Starts the upload of one object. Returns the topic's remaining backlog if another upload is
+   * due.
+   */
   private Optional<UploadBacklog> submit(UploadPipeline pipeline, UploadBacklog backlog) {
     long startMs = context.time().steadyMs();
     try {

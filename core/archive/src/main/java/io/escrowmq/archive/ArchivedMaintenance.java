@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Adds the archive to an engine's retention, statistics and health. */
+/**
+ * Wraps an engine's {@link Maintenance}, so that retention waits for uploads, and statistics and
+ * health include the archive.
+ */
 record ArchivedMaintenance(
     ArchiveContext context, Maintenance engine, ArchiveWorker worker, ToldReaders brokerReaders)
     implements Maintenance {

@@ -21,14 +21,17 @@ final class BacklogScanner {
 
   private final ArchiveContext context;
 
-  /** The previous result, which saves a read for each queue whose first message is unchanged. */
+  /**
+   * The result of the previous scan. A queue's oldest waiting message need not be read again while
+   * its offset is unchanged.
+   */
   private Map<QueueId, PendingQueue> previous = Map.of();
 
   BacklogScanner(ArchiveContext context) {
     this.context = context;
   }
 
-  /** Returns the backlogs, oldest first. */
+  /** Returns the upload backlog of each topic, ordered by the age of its oldest message. */
   synchronized List<UploadBacklog> scan() {
     Map<QueueId, PendingQueue> found = new HashMap<>();
     QueueListing.all(context.engine().log())

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
-import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.archive.format.ObjectName;
 
 /**
@@ -16,7 +16,7 @@ record BucketMarker(ArchiveContext context) {
 
   /** Throws unless the bucket has the marker. Writes the marker while the archive is empty. */
   void require() {
-    StoreRow store = context.catalog().store();
+    ArchiveIdentityRow store = context.catalog().store();
     String name = ObjectName.STORES + store.archiveId();
     if (exists(name)) {
       return;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads values from the bucket on virtual threads. Readers of one key share one fetch. A reader
- * waits only for the first two seconds of a fetch, which then continues for the next attempt.
- * Thread-safe.
+ * waits only for the first two seconds of a fetch, and then gets an error; the fetch continues, so
+ * that a retry finds the value in the cache. Thread-safe.
  */
 final class CachingFetcher<K, V> {
 

@@ -4,9 +4,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 
 /**
- * Lets clients' requests run before the archive's compression, so that the local disk absorbs a
- * burst of sends. Compression competes on equal terms if uploads have not caught up for a minute,
- * or the disk is nearly full. Thread-safe.
+ * Makes the archive's compression yield the CPU to client requests during a burst of sends, while
+ * the messages wait on the local disk. Compression stops yielding if uploads have not caught up for
+ * a minute, or the disk is nearly full. Thread-safe.
  */
 final class CompressionPriority {
 

@@ -4,8 +4,8 @@ import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * The old messages that the broker moved into table rows before their topic was archived.
- * Thread-safe.
+ * Gives the uploader access to old messages that are no longer in the engine's log: the broker has
+ * moved them into blocks in table rows, before their topic was archived. Thread-safe.
  */
 @FunctionalInterface
 public interface LocalBlocks {

@@ -10,9 +10,9 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.archive.catalog.ObjectRow;
-import io.escrowmq.archive.catalog.QueueMark;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.catalog.TrimRow;
+import io.escrowmq.archive.catalog.UploadMark;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.format.ObjectReader;
 import io.escrowmq.codec.ByteWriter;
@@ -87,7 +87,7 @@ final class ArchiveFormatTest {
               5,
               6,
               -1,
-              Map.of(1, new QueueMark(9, 5)));
+              Map.of(1, new UploadMark(9, 5)));
       TopicRow topic = catalog.topic("t");
       catalog.update(
           topic,

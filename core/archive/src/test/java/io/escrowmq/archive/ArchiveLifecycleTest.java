@@ -11,8 +11,8 @@ import io.escrowmq.archive.ArchiveProblem.Kind;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.archive.catalog.MaxAgeRow;
-import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -141,7 +141,7 @@ final class ArchiveLifecycleTest {
     InMemoryStorage copy =
         InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), archive.context());
     new StoreCopy(archive.engine, copy, (_, _, _) -> {}).run("the original");
-    StoreRow.markAsCopy(copy);
+    ArchiveIdentityRow.markAsCopy(copy);
     List<Message> afterTheCopy = archive.archive(ORDERS, 2);
     List<String> objects = archive.objects();
     archive.close();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.archive.catalog.ObjectRow;
-import io.escrowmq.archive.catalog.QueueMark;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.catalog.UploadMark;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -52,7 +52,7 @@ final class ArchiveStartIT {
                   0,
                   0,
                   ObjectRow.IN_USE,
-                  Map.of(0, new QueueMark(number + 1, 0)));
+                  Map.of(0, new UploadMark(number + 1, 0)));
           rows.add(row.put("orders"));
           topic = topic.with(row);
         }

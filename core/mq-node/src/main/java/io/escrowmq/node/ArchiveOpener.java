@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the archive between a node's engine and its broker. */
+/** Wraps a node's storage engine in an {@link ArchivedStorage} if tiered storage is configured. */
 record ArchiveOpener(NodeSettings settings, TimeSource time) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveOpener.class);
 

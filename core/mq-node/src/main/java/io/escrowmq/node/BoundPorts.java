@@ -10,7 +10,8 @@ import java.util.Map;
  * The ports on which a node's protocols listen. A replacement node reuses these ports wherever the
  * settings ask for any free port, so that clients reach the new node at the address that they know.
  *
- * @param endpoints the endpoints by role, by protocol id
+ * @param endpoints for each protocol id, the bound addresses by listener role, such as {@code
+ *     nameServer}
  */
 record BoundPorts(Map<String, Map<String, InetSocketAddress>> endpoints) {
 

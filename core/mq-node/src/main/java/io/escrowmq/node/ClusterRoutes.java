@@ -43,7 +43,10 @@ final class ClusterRoutes implements Routes {
 
   private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** The time after startup by which the members are expected to have contacted each other. */
+  /**
+   * The time after startup by which the members of a replicated store are expected to have
+   * contacted each other.
+   */
   private static final long STARTUP_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The lag up to which a replica counts as up to date. Tolerates brief lag on a busy machine. */
@@ -86,8 +89,9 @@ final class ClusterRoutes implements Routes {
   }
 
   /**
-   * Waits briefly if the route is not available yet. Clients cache a response for 30 s, so an error
-   * is better than a partial route or a false report that the topic does not exist.
+   * Returns the topic's routes, and waits up to two seconds if they cannot be determined yet.
+   * Clients cache a response for 30 s, so an error is better than a partial route or a false report
+   * that the topic does not exist.
    */
   @Override
   public List<Route> of(String topic) {
@@ -141,12 +145,12 @@ final class ClusterRoutes implements Routes {
 
   @Override
   public boolean isCutOff() {
-    return store.register().isCutOff() || !view.get().trouble().isEmpty();
+    return store.register().isCutOff() || !view.get().error().isEmpty();
   }
 
   /**
-   * A broker that is moving is listed at its last address; a client that cannot connect there tries
-   * another broker.
+   * Lists all brokers. A broker whose shard is moving to another server is listed at its last
+   * address; a client that cannot connect there tries another broker.
    */
   @Override
   public List<BrokerIdentity> brokers() {
@@ -181,8 +185,9 @@ final class ClusterRoutes implements Routes {
   }
 
   /**
-   * Looks on all shards, including those that are currently not served. If a topic temporarily lost
-   * queues, consumers would rebalance and ordered messages would move to other queues.
+   * Looks up a topic on all shards, including those that no server currently serves. If a topic
+   * temporarily lost queues, consumers would rebalance and ordered messages would move to other
+   * queues.
    */
   private List<Route> find(String topic, List<ShardState> all) {
     List<Route> found = new ArrayList<>();

@@ -6,18 +6,18 @@ import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
 
 /**
- * The last known state of the cluster. {@code trouble} is the reason why the state could not be
+ * The last known state of the cluster. {@code error} is the reason why the state could not be
  * refreshed, or empty; {@code remedy} applies to that reason.
  */
 record ClusterView(
-    List<ShardState> shards, List<ServerState> servers, String trouble, String remedy) {
+    List<ShardState> shards, List<ServerState> servers, String error, String remedy) {
 
-  /** Creates a view whose trouble, if any, ends when the database is back. */
-  ClusterView(List<ShardState> shards, List<ServerState> servers, String trouble) {
+  /** Creates a view with the default remedy, which assumes that the database is unreachable. */
+  ClusterView(List<ShardState> shards, List<ServerState> servers, String error) {
     this(
         shards,
         servers,
-        trouble,
+        error,
         "Check that the database is up and reachable; the server then recovers automatically.");
   }
 

@@ -8,7 +8,10 @@ import io.escrowmq.tx.ServerSecret;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** The device broker, which is the first shard, as seen from any server of a cluster. */
+/**
+ * Tells any server of a cluster about the broker that serves MQTT and CoAP clients, which is always
+ * shard 0.
+ */
 record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings settings)
     implements DeviceCluster {
 

@@ -96,7 +96,7 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Connects to the shared store, starts the listeners and acquires a share of the shards. On
+   * Connects to the shared store, starts the listeners and acquires the leases of some shards. On
    * failure, closes everything and throws a {@link NodeStartException} with the reason and the
    * remedy.
    */
@@ -263,9 +263,9 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Returns a per-purpose secret key that only the servers on this store share, for their
-   * communication about a broker. Empty if the broker does not exist or has never been served.
-   * Blocks.
+   * Returns a secret key that only the servers on this store know, for authenticating their
+   * requests to each other. The key is derived from the broker's stored secret and the purpose.
+   * Empty if the broker does not exist or has never been served. Blocks.
    */
   public Optional<byte[]> commonKey(String broker, String purpose) {
     return shards().stream()
@@ -340,15 +340,18 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Returns the guarantees of a local shard, which apply to all shards of the store. Empty while no
-   * shard is served here.
+   * Returns the failures that an acknowledged message survives. All shards have the same
+   * guarantees, so any local shard is queried. Empty while this server serves no shard.
    */
   @Override
   public Set<Mishap> survives() {
     return localNodes().findFirst().map(EscrowNode::survives).orElse(Set.of());
   }
 
-  /** A witness never serves a broker, so its report has no brokers. */
+  /**
+   * Reports the encryption keys of all brokers. The report of a witness (a Raft member that votes
+   * but has no store) lists no brokers.
+   */
   @Override
   public KeyUsage keyUsage(int maxRows) {
     boolean witness =
@@ -389,11 +392,11 @@ public final class EscrowCluster implements RunningServer {
       return new NodeHealth(
           false, "the server is shutting down", "Start it again.", StorageHealth.UP, listening);
     }
-    if (!view.trouble().isEmpty()) {
+    if (!view.error().isEmpty()) {
       StorageHealth down =
           new StorageHealth(
               StorageHealth.State.DOWN,
-              "the shared store is not responding: " + view.trouble(),
+              "the shared store is not responding: " + view.error(),
               view.remedy());
       return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
     }

@@ -41,7 +41,10 @@ public final class EscrowNode implements RunningServer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowNode.class);
 
-  /** The time allowed to answer the requests that were already written when a shard was lost. */
+  /**
+   * The shutdown grace period after a shard's lease is lost, in which the node answers the requests
+   * whose writes have already completed.
+   */
   private static final Duration ABANDON_GRACE = Duration.ofSeconds(2);
 
   /** The number of shutdown steps, each of which may slightly exceed the grace period. */

@@ -56,8 +56,8 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * Returns the options, in the form of {@link NodeSettings#protocols}, for each protocol's
-   * listener at the given place.
+   * Returns the options, in the form of {@link NodeSettings#protocols}, of each protocol's listener
+   * for the broker or name server that {@code place} identifies.
    */
   public Map<String, Map<String, String>> optionsAt(ListenerPlace place, ServerPlan plan) {
     Map<String, Map<String, String>> all = new HashMap<>();
@@ -74,8 +74,8 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * Returns the ports that the first listeners require, by role; 0 means any free port. Ports of
-   * optional protocols are omitted.
+   * Returns the ports on which a standalone server must listen, by role such as "name server"; 0
+   * means any free port. Ports of optional protocols are omitted.
    */
   public Map<String, Integer> ports(ServerPlan plan) {
     Map<String, Integer> ports = new LinkedHashMap<>();

@@ -9,10 +9,15 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ServiceLoader;
 
-/** Opens the intake tables and passes them to the broker. */
+/**
+ * Opens the configured intake (outbox) tables, and registers them with the broker, which moves
+ * their rows into queues.
+ */
 record IntakeOpener(NodeSettings settings, TimeSource time) {
 
-  /** Opens every configured table. Throws if a table is unusable until an operator acts. */
+  /**
+   * Opens every configured table. Throws a {@link NodeStartException} if a table is misconfigured.
+   */
   void open(MessageBroker broker, Storage storage) {
     settings
         .intakes()

@@ -9,8 +9,9 @@ import java.util.Map;
  *
  * @param options the table's location: {@code schema}, plus {@code url}, {@code username} and
  *     {@code password} unless the table is in the store's own database
- * @param part the index, from 0, of the share of the table's rows that this node moves into queues
- * @param parts the number of shares
+ * @param part the zero-based index of the partition of the table's rows that this node moves into
+ *     queues
+ * @param parts the number of nodes among which the rows are partitioned
  */
 public record IntakeSettings(
     Map<String, String> options, IntakeTopicAllowlist topics, int part, int parts) {

@@ -63,7 +63,7 @@ final class NodeBootstrap {
     this.context = nodeEnvironment.storage();
   }
 
-  /** Configures the node as a shard. Only the first shard is the device broker. */
+  /** Configures the node as a shard of a cluster. Only shard 0 serves MQTT and CoAP clients. */
   void configureAsShard(int number, DeviceCluster cluster) {
     devices =
         broker ->
@@ -141,13 +141,13 @@ final class NodeBootstrap {
 
   /** Starts every enabled protocol. If a protocol fails, closes all components started so far. */
   List<RunningProtocol> startProtocols(
-      Iterable<? extends ProtocolProvider> protocols, ProtocolBackend endpoint) {
+      Iterable<? extends ProtocolProvider> protocols, ProtocolBackend backend) {
     List<RunningProtocol> running = new ArrayList<>();
     boolean complete = false;
     try {
       for (ProtocolProvider provider : protocols) {
         if (settings.enabled(provider.id())) {
-          startIfPossible(provider, endpoint).ifPresent(running::add);
+          startIfPossible(provider, backend).ifPresent(running::add);
         }
       }
       complete = true;
@@ -161,10 +161,10 @@ final class NodeBootstrap {
 
   /** Returns empty if the protocol is optional and its port is in use. */
   private Optional<RunningProtocol> startIfPossible(
-      ProtocolProvider provider, ProtocolBackend endpoint) {
+      ProtocolProvider provider, ProtocolBackend backend) {
     String id = provider.id();
     try {
-      return Optional.of(new RunningProtocol(id, provider, startProtocol(provider, id, endpoint)));
+      return Optional.of(new RunningProtocol(id, provider, startProtocol(provider, id, backend)));
     } catch (NodeStartException e) {
       if (!(e.getCause() instanceof BrokerException cause)
           || cause.code() != ErrorCode.ADDRESS_IN_USE
@@ -189,27 +189,27 @@ final class NodeBootstrap {
     List<RunningProtocol> running = new ArrayList<>();
     // Start the broker's own name last: its routes list all names, so the others must be listening.
     for (int index = names.size() - 1; index >= 0; index--) {
-      NamedBroker endpoint = namedBrokers.get(index);
+      NamedBroker name = namedBrokers.get(index);
       boolean own = index == 0;
-      ProtocolBackend named = ProtocolBackend.to(broker, endpoint, routes, own);
+      ProtocolBackend named = ProtocolBackend.to(broker, name, routes, own);
       running.addAll(
           0,
           own
               ? startProtocols(protocols, named.at(devices.apply(broker)))
-              : startAt(endpoint, protocols, named));
+              : startAt(name, protocols, named));
     }
     return running;
   }
 
   private List<RunningProtocol> startAt(
-      NamedBroker name, Iterable<? extends ProtocolProvider> protocols, ProtocolBackend endpoint) {
+      NamedBroker name, Iterable<? extends ProtocolProvider> protocols, ProtocolBackend backend) {
     List<RunningProtocol> running = new ArrayList<>();
     for (ProtocolProvider provider : protocols) {
       String id = provider.id() + "@" + name.identity().name();
       if (settings.protocols().containsKey(id)
           && settings.enabled(provider.id())
           && settings.enabled(id)) {
-        running.add(new RunningProtocol(id, provider, startProtocol(provider, id, endpoint)));
+        running.add(new RunningProtocol(id, provider, startProtocol(provider, id, backend)));
       }
     }
     return running;
@@ -305,7 +305,7 @@ final class NodeBootstrap {
   }
 
   private ProtocolServer startProtocol(
-      ProtocolProvider provider, String id, ProtocolBackend endpoint) {
+      ProtocolProvider provider, String id, ProtocolBackend backend) {
     String address = settings.address(id);
     String where = "protocol " + id + " on " + address;
     if (!address.equals(settings.bindAddress())) {
@@ -318,7 +318,7 @@ final class NodeBootstrap {
       ProtocolServer server =
           provider.start(
               new ProtocolSettings(address, settings.advertisedAddress(), settings.options(id)),
-              withPermissionChecks(provider, endpoint.contextFor(provider, nodeEnvironment)));
+              withPermissionChecks(provider, backend.contextFor(provider, nodeEnvironment)));
       started.push(server);
       return server;
     } catch (BrokerException e) {
@@ -342,18 +342,18 @@ final class NodeBootstrap {
    * itself.
    */
   private static ProtocolContext withPermissionChecks(
-      ProtocolProvider provider, ProtocolContext endpoint) {
-    if (!endpoint.services().authority().enforced()) {
-      return endpoint;
+      ProtocolProvider provider, ProtocolContext unchecked) {
+    if (!unchecked.services().authority().enforced()) {
+      return unchecked;
     }
     if (!provider.namesCallers()) {
       log.warn(
           "protocol {} does not identify its callers, so the protocol alone is responsible"
               + " for checking their permissions",
           provider.id());
-      return endpoint;
+      return unchecked;
     }
-    return CheckedBroker.context(endpoint);
+    return CheckedBroker.context(unchecked);
   }
 
   private void closeStarted() {

@@ -44,7 +44,7 @@ public final class NodeReloader implements AutoCloseable {
     return Optional.ofNullable(node);
   }
 
-  /** Returns the reason why there is no node. */
+  /** Returns the error text for requests that arrive while the node is being replaced. */
   public String unavailableReason() {
     String last = failure;
     return "the server is reloading its state, because its database has gone back in time"

@@ -19,9 +19,9 @@ import java.util.Optional;
  * @param advertisedAddress the host name or address advertised to clients
  * @param storageType the engine's id, for example {@code commitlog}
  * @param storage the engine's settings; the directory is used unchanged
- * @param moreBrokerNames additional names under which clients see the broker, each with a share of
- *     the queues. A protocol whose clients address brokers by name has one listener per name, with
- *     the options of {@code <protocol>@<name>}
+ * @param moreBrokerNames additional names under which clients see the broker, each with a subset of
+ *     every topic's queues. A protocol whose clients address brokers by name has one listener per
+ *     name, with the options of {@code <protocol>@<name>}
  * @param protocols the options by protocol id, in kebab-case and without prefix. An unlisted
  *     protocol runs with its defaults; a protocol with {@code enabled=false} does not run
  * @param shutdownGrace how long a shutdown may take to complete the accepted requests

@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Maintenance;
@@ -24,7 +24,10 @@ import java.util.function.Supplier;
 /** Opens the store of a stopped server, for commands that read or fill the store. */
 public final class OfflineStore {
 
-  /** Longer than any decision retention, so that a command deletes nothing. */
+  /**
+   * The retention of transaction decisions while a command has the store open: 100 years, so that
+   * no decision expires.
+   */
   private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
   private static final String RETENTION_INTERVAL = "retention-interval-ms";
@@ -32,8 +35,9 @@ public final class OfflineStore {
   private OfflineStore() {}
 
   /**
-   * Opens a store for filling, creating any missing parts. Retention is disabled while the store is
-   * open. Throws a {@link StorageCopyException} if the store is in use, damaged or misconfigured.
+   * Opens a store as the target of a copy or migration, and creates the store if necessary.
+   * Retention is disabled while the store is open. Throws a {@link StorageCopyException} if the
+   * store is in use, damaged or misconfigured.
    */
   public static Storage open(StoreLocation location, StorageContext context) {
     return open(
@@ -136,13 +140,14 @@ public final class OfflineStore {
   }
 
   /**
-   * Keeps all shards of a restored or promoted store from changing the original store's archive.
+   * Records in every shard of a restored or promoted store that the shard must not write to the
+   * archive's bucket, which the original store may still use.
    */
   public static void markArchiveAsCopy(StoreLocation location, StorageContext context) {
     StorageProvider engine = engine(location);
     if (engine.shardFiles().isEmpty()) {
       try (Storage store = open(location, context)) {
-        StoreRow.markAsCopy(store);
+        ArchiveIdentityRow.markAsCopy(store);
       }
       return;
     }
@@ -150,7 +155,7 @@ public final class OfflineStore {
     for (int shard : shards(location)) {
       Optional<Mutation> mark;
       try (Storage store = read(location.withShard(shard), context)) {
-        mark = StoreRow.copyMark(store.tables());
+        mark = ArchiveIdentityRow.copyMark(store.tables());
       }
       mark.ifPresent(it ->
           engine.shardFiles().orElseThrow().write(settings, context, shard, WriteBatch.of(it)));

@@ -42,8 +42,8 @@ final class OwnedShard {
   }
 
   /**
-   * Records that a newer lease exists, possibly of this same server. The node no longer serves
-   * requests.
+   * Records that the shard has been acquired again with a higher epoch, by another server or by
+   * this one. The node no longer serves requests.
    */
   void markLost() {
     lost = true;
@@ -78,7 +78,10 @@ final class OwnedShard {
     return node;
   }
 
-  /** Returns true for the first caller, which must close the node. */
+  /**
+   * Marks the shard as closing. Returns true only for the first caller, which must release the
+   * lease.
+   */
   synchronized boolean beginClosing() {
     boolean first = !closing;
     closing = true;

@@ -9,7 +9,10 @@ import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.Routes;
 import java.net.InetSocketAddress;
 
-/** The services behind a protocol's listeners: a broker, one name of a broker, or a name server. */
+/**
+ * The services to which a protocol's listener passes its requests: those of a broker, of a {@link
+ * NamedBroker}, or of a name server.
+ */
 record ProtocolBackend(
     BrokerServices services, Routes routes, AddressListener addressListener, DevicePlace devices) {
 
@@ -17,7 +20,7 @@ record ProtocolBackend(
     this(services, routes, addressListener, DevicePlace.NOWHERE);
   }
 
-  /** Returns a copy with access to the device broker. */
+  /** Returns a copy that tells the listener where MQTT and CoAP clients are served. */
   ProtocolBackend at(DevicePlace place) {
     return new ProtocolBackend(services, routes, addressListener, place);
   }

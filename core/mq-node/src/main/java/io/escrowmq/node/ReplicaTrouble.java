@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** A problem with a store's replicas, and the remedy for operators. */
+/**
+ * A replication problem, such as a shard without a leader or a lagging follower, and the remedy for
+ * operators.
+ */
 public record ReplicaTrouble(String text, String remedy) {
 
   public ReplicaTrouble {

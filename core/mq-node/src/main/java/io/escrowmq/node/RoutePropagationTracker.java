@@ -31,7 +31,7 @@ final class RoutePropagationTracker {
     this.minAge = minAge;
   }
 
-  /** Records the current addresses of the shards. Called in each round. */
+  /** Records the current addresses of the shards. Called after each renewal of the leases. */
   void update(List<ShardState> shards) {
     long now = time.nanos();
     for (ShardState shard : shards) {

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages this server's share of the shards. One thread renews the leases several times per lease
- * period, acquires free shards, hands shards to less loaded servers, and abandons lost shards.
- * Nodes are opened and closed on separate threads, so that a slow node does not delay a lease
- * renewal.
+ * Acquires, renews and releases this server's shard leases. One thread renews the leases several
+ * times per lease period, acquires free shards, hands shards to less loaded servers, and abandons
+ * lost shards. Nodes are opened and closed on separate threads, so that a slow node does not delay
+ * a lease renewal.
  */
 final class ShardLeaseManager {
 
@@ -57,7 +57,8 @@ final class ShardLeaseManager {
   private final ShardPlacement placement;
 
   /**
-   * By shard number. A lost shard stays until its node has stopped or the shard is acquired again.
+   * The shards whose lease this server has acquired, by number. An entry whose lease is lost stays
+   * until its node has stopped or the shard is acquired again.
    */
   private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
 
@@ -67,14 +68,17 @@ final class ShardLeaseManager {
   private volatile ClusterView view =
       new ClusterView(List.of(), List.of(), "the store has not been queried yet");
   private volatile ServerState self;
-  private volatile Phase phase = Phase.KEEPING;
+  private volatile Phase phase = Phase.RUNNING;
 
   ShardLeaseManager(
       ClusterSettings settings, SharedStore store, TimeSource time, ShardOpener opener) {
     this(settings, store, time, opener, RoutePropagationTracker.CLIENT_ROUTE_REFRESH);
   }
 
-  /** Creates a manager for clients whose routes may be up to the given age. */
+  /**
+   * Creates a manager that assumes that all clients refresh their routes within {@code
+   * clientRouteRefresh}.
+   */
   ShardLeaseManager(
       ClusterSettings settings,
       SharedStore store,
@@ -99,10 +103,10 @@ final class ShardLeaseManager {
   private record OpenFailure(RuntimeException reason, int times, long untilNanos) {}
 
   private enum Phase {
-    KEEPING,
+    RUNNING,
     /** Leases are still renewed, but no shard is acquired. */
     STOPPING,
-    OVER
+    STOPPED
   }
 
   @FunctionalInterface
@@ -129,7 +133,7 @@ final class ShardLeaseManager {
   }
 
   /**
-   * Runs the first round and waits until the acquired shards are open, then starts the background
+   * Acquires the first leases and waits until their shards are open, then starts the background
    * thread.
    */
   void start(String address) {
@@ -165,7 +169,7 @@ final class ShardLeaseManager {
         .forEach(
             shard -> closing.add(shard.isLost() ? abandon(shard) : closeAndRelease(shard, "stop")));
     closing.forEach(thread -> join(thread, grace.plus(ShutdownDeadline.SLACK.multipliedBy(2))));
-    phase = Phase.OVER;
+    phase = Phase.STOPPED;
     wakeUp.release();
     try {
       boolean _ = ended.await(settings.lease().toMillis(), TimeUnit.MILLISECONDS);
@@ -182,7 +186,7 @@ final class ShardLeaseManager {
   private void runLoop() {
     long pauseMs = Math.max(100, settings.lease().toMillis() / ROUNDS_PER_LEASE);
     try {
-      while (phase != Phase.OVER) {
+      while (phase != Phase.STOPPED) {
         boolean _ = wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
         wakeUp.drainPermits();
         runRoundSafely();
@@ -198,7 +202,7 @@ final class ShardLeaseManager {
     try {
       List<Thread> _ = runRound();
     } catch (StorageException e) {
-      if (view.trouble().isEmpty()) {
+      if (view.error().isEmpty()) {
         log.warn(
             "the shared store is not responding, so leases cannot be renewed: {}", e.getMessage());
       }
@@ -223,13 +227,13 @@ final class ShardLeaseManager {
             settings.lease());
     owned().forEach(shard -> renewLease(shard, requestedNanos));
     ClusterView now = new ClusterView(store.leases().shards(), store.register().servers(), "");
-    if (!view.trouble().isEmpty() && !view.shards().isEmpty()) {
+    if (!view.error().isEmpty() && !view.shards().isEmpty()) {
       log.info("the shared store is responding again");
     }
     view = now;
     placement.update(now.shards());
     releaseLeftOvers(now);
-    return phase == Phase.KEEPING ? balance(now, requestedNanos) : List.of();
+    return phase == Phase.RUNNING ? balance(now, requestedNanos) : List.of();
   }
 
   private void releaseLeftOvers(ClusterView now) {
@@ -430,7 +434,10 @@ final class ShardLeaseManager {
     }
   }
 
-  /** Each failure doubles the time for which the shard is left to other servers. */
+  /**
+   * Returns the record of another failure to open a shard. Each failure doubles the time before
+   * this server tries the shard again, so that other servers can acquire it.
+   */
   private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
     int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
     int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);

@@ -21,7 +21,8 @@ final class ShardPlacement {
   private volatile boolean drained;
 
   /**
-   * Creates a placement that leaves a free shard to other servers for {@code maxFreeRounds} rounds.
+   * Creates a placement. A shard that no other server has acquired after {@code maxFreeRounds}
+   * lease renewals is acquired by this server, even if this server is drained or more loaded.
    */
   ShardPlacement(
       SharedStore store, String server, RoutePropagationTracker routes, int maxFreeRounds) {
@@ -40,7 +41,7 @@ final class ShardPlacement {
     return drained;
   }
 
-  /** Records the current shard states. Called in each round. */
+  /** Records the current shard states. Called after each renewal of the leases. */
   void update(List<ShardState> shards) {
     routes.update(shards);
     shards.stream()
@@ -49,8 +50,8 @@ final class ShardPlacement {
   }
 
   /**
-   * Whether to leave a free shard to other servers. Called in each round; {@code hasMore} is true
-   * if another server has fewer shards.
+   * Whether to leave a free shard to other servers. Called once per lease renewal; {@code hasMore}
+   * is true if another server has fewer shards.
    */
   boolean shouldLeaveToOthers(int shard, boolean hasMore) {
     boolean unclaimed = freeRounds.merge(shard, 1, Integer::sum) > maxFreeRounds;

@@ -31,7 +31,8 @@ public final class ShardStatsAggregator<S> {
   private static final Set<String> COUNTERS = Set.of("storage-syncs", "storage-batches");
 
   /**
-   * Gauges that mostly count the same things on every shard. A sum would count them several times.
+   * The gauges for which the maximum is reported instead of the sum, because every shard counts
+   * mostly the same topics, clients or sites.
    */
   private static final Set<String> SHARED =
       Set.of(
@@ -51,7 +52,9 @@ public final class ShardStatsAggregator<S> {
           "storage-disk-used-percent",
           "storage-groups-written");
 
-  /** Not summed, because the shards' files are on one disk. */
+  /**
+   * The gauge of free disk space, which is not summed because all shards of a server use one disk.
+   */
   private static final String FREE = "storage-free-bytes";
 
   private final Function<S, Map<String, Long>> statistics;

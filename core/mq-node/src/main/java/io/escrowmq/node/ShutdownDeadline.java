@@ -34,7 +34,9 @@ final class ShutdownDeadline {
     return Duration.ofNanos(Math.max(0, endNanos - time.nanos()));
   }
 
-  /** Returns how long to wait for a step that was given the remaining time. */
+  /**
+   * Returns how long to wait for a shutdown step: the time until the deadline, plus {@link #SLACK}.
+   */
   Duration stepTimeout() {
     return remaining().plus(SLACK);
   }

@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -45,7 +45,7 @@ public final class StorageCopy {
     /** Selects the only existing shard. */
     public static final int ONLY_SHARD = -1;
 
-    /** Creates the location of a store that has no other shards beside it. */
+    /** Creates the location of a store that has at most one shard. */
     public StoreLocation(String type, StorageSettings settings, String name) {
       this(type, settings, name, ONLY_SHARD);
     }
@@ -106,7 +106,7 @@ public final class StorageCopy {
         CopyFigures same =
             translateErrors(() -> new StoreComparison(source, target, progress).run());
         translateErrors(() -> {
-          StoreRow.markAsCopy(target);
+          ArchiveIdentityRow.markAsCopy(target);
           CopyMark.clear(target);
           return same;
         });

@@ -46,7 +46,7 @@ final class ClusterRoutesTest {
   private final List<Storage> storages = new ArrayList<>();
   private final TwoShards store = new TwoShards();
   private List<ShardState> shards = List.of(served(0), served(1));
-  private String trouble = "";
+  private String error = "";
   private ClusterRoutes routes;
 
   @BeforeEach
@@ -81,7 +81,7 @@ final class ClusterRoutesTest {
             store,
             TimeSource.system(),
             _ -> null,
-            () -> new ClusterView(shards, List.of(), trouble));
+            () -> new ClusterView(shards, List.of(), error));
   }
 
   @AfterEach
@@ -132,7 +132,7 @@ final class ClusterRoutesTest {
     store.cutOff = true;
     assertThat(routes.isCutOff()).isTrue();
     store.cutOff = false;
-    trouble = "the database does not answer";
+    error = "the database does not answer";
     assertThat(routes.isCutOff()).isTrue();
   }
 

@@ -217,7 +217,7 @@ final class ShardLeaseManagerTest {
                     }));
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
-        .untilAsserted(() -> assertThat(a.view().trouble()).contains("the store is away"));
+        .untilAsserted(() -> assertThat(a.view().error()).contains("the store is away"));
 
     store.away(false);
     Awaitility.await()

@@ -17,7 +17,7 @@ import java.util.Optional;
 public record CertificateState(
     String port, String file, Instant ends, Optional<String> problem, Optional<String> warning) {
 
-  /** The remedy for every warning. */
+  /** The advice that operators see with every certificate warning. */
   public static final String REMEDY =
       "Replace the certificate and its key with new ones; the server reloads them within"
           + " seconds.";

@@ -6,7 +6,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * An identity among peers that authenticate each other through a common authority.
+ * A server's certificate and key for mutual TLS, with the certificate authorities by which the
+ * server verifies its peers.
  *
  * @param authorities the authorities that this peer trusts
  */

@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A value built from files with certificates, keys and authorities, and rebuilt when their content
- * changes. If the new content is unusable, for example a key without its certificate because only
- * one file has been replaced so far, the previous value stays in use. Symbolic links are followed
- * on every read. Thread-safe.
+ * Reloads certificate and key files when their content changes, and holds the value that is built
+ * from them, such as a TLS context. If the new content is unusable, for example a key without its
+ * certificate because only one file has been replaced so far, the previous value stays in use.
+ * Symbolic links are followed on every read. Thread-safe.
  *
  * @param <T> the type of the value built from the files
  */

@@ -26,7 +26,9 @@ public interface BrokerServices {
   /** Topics and routes. */
   TopicServices topics();
 
-  /** Sending, sending back, replying and ending transactions. */
+  /**
+   * Returns the services that store messages: sends, consumers' retries, replies and transactions.
+   */
   SendServices sending();
 
   /** Pulling and queue locks. */
@@ -46,7 +48,7 @@ public interface BrokerServices {
         "Send the request to a broker listed in the topic's route.");
   }
 
-  /** Links to other sites. */
+  /** Returns the services for links, which copy topics between this server and other sites. */
   default LinkServices links() {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,

@@ -33,9 +33,11 @@ public interface ConsumeServices {
   /** Releases locks. Queues locked by other clients are not affected. */
   void unlock(String consumerGroup, String clientId, Collection<QueueId> queues);
 
-  /** Consumption without queue ownership, with an acknowledgement for each message. */
+  /** Returns the services for POP consumers, which own no queues and acknowledge each message. */
   PopServices popping();
 
-  /** Coordination of the members that take over queues from each other. */
+  /**
+   * Returns the service that avoids duplicates when a rebalance moves a queue to another consumer.
+   */
   QueueHandover handover();
 }

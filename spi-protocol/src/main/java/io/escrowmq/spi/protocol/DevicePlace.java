@@ -4,7 +4,8 @@ import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import java.util.Optional;
 
 /**
- * Tells a listener where the device broker is. A server or cluster has exactly one device broker.
+ * The location of the device broker, the one broker of a server or cluster that serves MQTT and
+ * CoAP clients, as seen from a protocol's listener.
  *
  * @param here present if this listener serves the device broker
  * @param cluster present if the server is part of a cluster

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 public interface DeviceServices {
 
   /**
-   * Returns the general broker services, covering all queues under all names of the broker and not
-   * yet bound to a caller.
+   * Returns the general broker services without permission checks. If the broker has several broker
+   * names, these services cover the queues of all names.
    */
   BrokerServices broker();
 
@@ -104,7 +104,7 @@ public interface DeviceServices {
     return SpanRecorder.NONE;
   }
 
-  /** Returns the buffer in which messages can wait for a shared write. */
+  /** Returns the buffer that batches the messages of many devices into one write to the store. */
   default WriteBuffer writeBuffer() {
     return this::publish;
   }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Traffic statistics for each topic and group since the broker started. Served from memory;
- * thread-safe.
+ * Throughput metrics: the messages and bytes of each topic and consumer group since the broker
+ * started. Served from memory; thread-safe.
  */
 public interface Flow {
 

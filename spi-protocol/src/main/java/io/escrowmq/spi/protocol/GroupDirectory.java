@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Administration of groups. Blocking and thread-safe. */
+/**
+ * The admin service for consumer and producer groups: configuration, members and offsets. Blocking
+ * and thread-safe.
+ */
 public interface GroupDirectory {
 
   /** All consumer groups, in name order. */

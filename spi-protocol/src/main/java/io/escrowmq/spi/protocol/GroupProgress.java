@@ -44,7 +44,7 @@ public interface GroupProgress {
   }
 
   /**
-   * A group's position in a queue.
+   * A consumer group's offset in a queue, with the data from which its lag is computed.
    *
    * @param offset the offset of the group's next message; the first available offset if the group
    *     has committed nothing or its next message was deleted

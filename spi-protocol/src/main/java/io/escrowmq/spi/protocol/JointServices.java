@@ -22,13 +22,18 @@ public interface JointServices {
    */
   int MAX_MESSAGES = 1024;
 
-  /** The topic of the placeholder message in check-backs. Clients do not send to this topic. */
+  /**
+   * The topic of the placeholder message that represents a multi-message transaction in
+   * check-backs. Clients do not send to this topic.
+   */
   String TOPIC = "EMQ_SYS_TX_JOINT";
 
   /** Opens a transaction, or returns the transaction already opened under this key. */
   CompletionStage<Opened> open(OpenRequest request);
 
-  /** Holds one more message until the decision. */
+  /**
+   * Adds a message to the transaction. The message is stored, but stays invisible until the commit.
+   */
   CompletionStage<Added> add(AddRequest request);
 
   /** Commits or rolls back all messages of a transaction. */
@@ -57,8 +62,8 @@ public interface JointServices {
   record Opened(String transactionId, boolean repeated) {}
 
   /**
-   * A request to hold a message. The message's properties may specify a delivery time. A negative
-   * queue lets the broker choose, by the sharding key if there is one.
+   * A request to add a message to a transaction. The message's properties may specify a delivery
+   * time. A negative queue lets the broker choose, by the sharding key if there is one.
    *
    * @param sequence the producer's sequence number of the message
    */
@@ -111,7 +116,7 @@ public interface JointServices {
   }
 
   /**
-   * A committed message.
+   * The queue offset or delivery time of a message after its transaction has committed.
    *
    * @param queueOffset -1 if the message is waiting for its delivery time
    * @param visibleAtMs milliseconds since the epoch; 0 if the message is already visible
@@ -127,7 +132,7 @@ public interface JointServices {
   record View(String state, List<Held> messages) {}
 
   /**
-   * A held message.
+   * A message that was added to an undecided transaction, and is still invisible.
    *
    * @param deliverAtMs milliseconds since the epoch; 0 for immediate delivery
    */

@@ -26,6 +26,6 @@ public interface LinkServices {
   /** Returns services that check each topic and message against the caller's permissions. */
   LinkServices as(Caller caller);
 
-  /** Returns the operations for operators. */
+  /** Returns the admin service for links. */
   LinkAdmin admin();
 }

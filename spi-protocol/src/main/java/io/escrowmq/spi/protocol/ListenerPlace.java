@@ -1,8 +1,8 @@
 package io.escrowmq.spi.protocol;
 
 /**
- * Identifies one of a protocol's listeners. If a server appears to clients as several brokers, each
- * broker has its own listener.
+ * Identifies one of a protocol's listeners by its index and by the broker that it serves. If a
+ * server appears to clients as several brokers, each broker has its own listener.
  *
  * @param number the index of the listener within the protocol; the first listener answers route
  *     lookups
@@ -15,7 +15,7 @@ public record ListenerPlace(int number, int broker, boolean anyPort) {
   /** The only listener, or the listener of the first broker. */
   public static final ListenerPlace FIRST = new ListenerPlace(0, 0, false);
 
-  /** The listener that only answers route lookups. */
+  /** The name server listener of a cluster, which only answers route lookups. */
   public static final ListenerPlace FRONT = new ListenerPlace(0, -1, false);
 
   /**

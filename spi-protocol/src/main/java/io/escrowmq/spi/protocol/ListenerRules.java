@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Derives the options of a protocol's listeners where the protocol's own settings do not determine
- * them. Stateless.
+ * Computes the options of each of a protocol's listeners, such as its port, from the server's
+ * settings. Stateless.
  */
 @FunctionalInterface
 public interface ListenerRules {

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Small string values that tools store on a name server, by namespace and key. Durable, blocking
- * and thread-safe.
+ * The name server's key-value configuration (RocketMQ's KV config): small strings that admin tools
+ * store by namespace and key. Durable, blocking and thread-safe.
  */
 public interface NamedValues {
 

@@ -21,7 +21,7 @@ public interface OffsetServices {
    * should apply its own starting rule. For a queue from which no message was ever deleted, a group
    * without an offset gets 0, so that no message is skipped between this call and the first read.
    *
-   * @param zeroIfUntrimmed whether the client accepts that 0
+   * @param zeroIfUntrimmed whether to return 0 in that case instead of empty
    */
   OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed);
 

@@ -124,7 +124,10 @@ public interface Operations {
   @Deprecated
   Flow flow();
 
-  /** The effect of retention on unread messages. */
+  /**
+   * Returns the report on messages that retention has deleted, or will delete, before a group has
+   * consumed them.
+   */
   default RetentionReport retention() {
     return RetentionReport.UNKNOWN;
   }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Operations on popped messages other than acknowledgement. The threading rules of {@link
- * PopServices} apply.
+ * Extends the lease (invisible time) of messages that a POP consumer has received, or moves them to
+ * the dead letters. The threading rules of {@link PopServices} apply.
  */
 public interface PopLeases {
 

@@ -52,10 +52,10 @@ public interface PopServices {
    */
   int waiting(String consumerGroup, String topic, int queue);
 
-  /** The choice between popping and pulling, by group and topic. */
+  /** Returns the settings that determine whether a group consumes a topic by POP or by pull. */
   RequestModes modes();
 
-  /** Further operations on popped messages. */
+  /** Returns the operations that extend leases and move popped messages to the dead letters. */
   default PopLeases leases() {
     throw new UnsupportedOperationException(
         "this server does not support lease operations on popped messages");

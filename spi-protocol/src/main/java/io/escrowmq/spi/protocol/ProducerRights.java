@@ -49,7 +49,7 @@ public final class ProducerRights {
   }
 
   /**
-   * Whether the user is barred from producing transactions regardless of permissions. If manual
+   * Whether the user is forbidden to produce transactions, regardless of ACL entries. If manual
    * decisions need two operators (the four-eyes rule), users with the role SETTLE are barred,
    * because they could otherwise decide alone by acting as the producer.
    */

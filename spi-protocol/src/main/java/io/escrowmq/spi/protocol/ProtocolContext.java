@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param advertise reports to the broker the address at which this protocol's clients reach it;
  *     must be called once, after the listener that serves messages is bound and before it accepts
  *     connections
- * @param devices access to the device broker
+ * @param devices access to the broker that serves MQTT and CoAP clients
  */
 public record ProtocolContext(
     BrokerServices services,

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 public interface QueueHandover {
 
   /**
-   * Records that a member has queried the member list. Any later commit by that member may be its
-   * final commit for a queue.
+   * Records that a consumer has started a rebalance by querying the group's member list. Any later
+   * commit by that member may be its final commit for a queue.
    */
   void shares(String consumerGroup, String clientId);
 

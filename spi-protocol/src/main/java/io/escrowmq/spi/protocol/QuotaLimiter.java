@@ -42,7 +42,8 @@ public interface QuotaLimiter {
   }
 
   /**
-   * Counts one message, for a protocol that slows its client by not reading from the connection.
+   * Reserves quota for one message, and returns the delay that the protocol must apply. For
+   * protocols that throttle a client by not reading from its connection.
    */
   default SendPermit reserveSend(String user, String topic, long bytes) {
     return SendPermit.NOW;

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reports the effect of retention on unread messages. Blocking and thread-safe. */
+/**
+ * Reports the messages that retention has deleted, or will delete, before a consumer group has read
+ * them. Blocking and thread-safe.
+ */
 public interface RetentionReport {
 
   /** The empty report, for a broker without this information. */
@@ -37,8 +40,9 @@ public interface RetentionReport {
   List<Unread> endangered();
 
   /**
-   * Returns the extra time for which messages are kept compared with the wall clock. Retention does
-   * not count time during which the store was closed, or a forward step of the clock.
+   * Returns how much longer than configured messages are currently kept, measured by the wall
+   * clock. Retention does not count time during which the store was closed, or a forward step of
+   * the clock.
    */
   Duration unseen();
 

@@ -53,8 +53,8 @@ public interface SendServices {
   }
 
   /**
-   * Returns the audited, deduplicated sends of many messages by an operator. Unlike the methods of
-   * this interface, those sends block.
+   * Returns the service with which an operator imports many messages, with an audit record and
+   * deduplication. Unlike this interface, that service blocks.
    */
   default ManualSends manual() {
     return (_, _) -> {
@@ -87,7 +87,7 @@ public interface SendServices {
    */
   CompletionStage<String> recall(String topic, String recallHandle);
 
-  /** Ending transactions that began with a send. */
+  /** Returns the service that commits or rolls back half messages. */
   TransactionServices transactions();
 
   /** Returns the services for transactions that commit several messages atomically. */

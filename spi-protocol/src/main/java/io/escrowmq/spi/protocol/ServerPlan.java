@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The operator's settings that determine the listeners of protocols.
+ * The server-wide settings from which protocols derive the options of their listeners.
  *
  * @param protocols the options set for each protocol, by protocol id and option key
  * @param local whether the server is reachable only from this machine

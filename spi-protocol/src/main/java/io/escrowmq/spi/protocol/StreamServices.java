@@ -17,7 +17,10 @@ public interface StreamServices {
   /** Looks up or registers an application, and creates its group and any missing output topics. */
   Open.Answer open(Open request);
 
-  /** Takes tasks for a member. The membership ends when the connection closes. */
+  /**
+   * Handles a stream instance's heartbeat, and returns the tasks assigned to the instance. The
+   * membership ends when the connection closes.
+   */
   Take.Answer take(Take request, ClientConnection from);
 
   /** Reads events, waiting for as long as the request allows. */

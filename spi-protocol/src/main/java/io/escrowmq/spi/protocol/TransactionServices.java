@@ -36,9 +36,9 @@ public interface TransactionServices {
   }
 
   /**
-   * Returns the half message of a parked transaction, for operators. The message's offset differs
-   * from the offset in the transaction's handle, so the message is not sufficient to end the
-   * transaction. Blocks.
+   * Returns the half message of a parked transaction (one whose check-backs have ended without a
+   * decision), for operators. The message's offset differs from the offset in the transaction's
+   * handle, so the message is not sufficient to end the transaction. Blocks.
    *
    * @param position the number contained in the half message's id
    */

@@ -32,8 +32,8 @@ public enum Capability {
   RECORD_BATCHES,
 
   /**
-   * Retention obeys {@link QueueReaders#keptFrom}, and deletes no message while a {@link
-   * RetentionGuard} is set and no readers are registered.
+   * The engine's retention keeps the messages that {@link QueueReaders#keptFrom} requests, and
+   * deletes no message while a {@link RetentionGuard} is set and no readers are registered.
    */
   RETENTION_GUARD
 }

@@ -14,7 +14,7 @@ public interface Escrow {
   /** Returns the held message with its body, or empty if the id is not currently held. */
   Optional<HeldMessage> get(HoldId id);
 
-  /** Returns the status of an id: held, decided (within the decision retention), or unknown. */
+  /** Returns the status of a hold id: held, decided (within the decision retention), or unknown. */
   HoldStatus status(HoldId id);
 
   /**

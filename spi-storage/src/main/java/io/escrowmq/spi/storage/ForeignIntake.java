@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage;
 
-/** An intake table in a database other than the store's. */
+/**
+ * An intake (outbox) table in an application's database, as opposed to the store's own database.
+ */
 public interface ForeignIntake extends IntakeTable {
 
   /** Deletes rows whose messages have been stored. Rows that no longer exist are ignored. */

@@ -1,4 +1,7 @@
 package io.escrowmq.spi.storage;
 
-/** A hold with an owned copy of its message (queue offset and position are not stamped yet). */
+/**
+ * A hold's metadata and a heap copy of its message. The message has no queue offset or position
+ * until the hold is released.
+ */
 public record HeldMessage(HoldEntry entry, Message message) {}

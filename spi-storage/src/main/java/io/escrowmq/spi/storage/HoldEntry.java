@@ -1,7 +1,7 @@
 package io.escrowmq.spi.storage;
 
 /**
- * A hold without its body.
+ * The metadata of a hold (a stored but invisible message), without the message itself.
  *
  * @param queue the queue in which the message appears when released
  * @param heldAtMs when the message was first held, in milliseconds since the epoch

@@ -1,7 +1,7 @@
 package io.escrowmq.spi.storage;
 
 /**
- * The statistics of an {@link IntakeTable}.
+ * The metrics of an {@link IntakeTable} (an outbox table): its backlog and its rejected rows.
  *
  * @param waitingRows the committed rows that have not been moved yet, counted up to {@link
  *     #MAX_COUNTED}

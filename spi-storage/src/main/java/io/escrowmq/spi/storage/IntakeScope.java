@@ -1,7 +1,8 @@
 package io.escrowmq.spi.storage;
 
 /**
- * The rows of an intake table that one store moves.
+ * Selects the rows of an intake (outbox) table that one store moves into queues, if several stores
+ * share the table.
  *
  * @param schema the table's schema; empty for the schema in the connection's URL
  * @param part the index of this store among the stores that share the table, from 0

@@ -13,8 +13,8 @@ public interface Maintenance {
   void retain();
 
   /**
-   * Registers the source of the queues' read positions. Until then no message counts as read, and
-   * none is deleted early because a disk is nearly full.
+   * Registers the callback that reports how far consumers have read each queue. Until then no
+   * message counts as read, and none is deleted early because a disk is nearly full.
    */
   default Registration readBy(QueueReaders readers) {
     return () -> {};

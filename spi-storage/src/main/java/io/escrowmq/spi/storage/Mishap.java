@@ -1,6 +1,9 @@
 package io.escrowmq.spi.storage;
 
-/** A failure of a server or its storage. Ordered from most to least frequent. */
+/**
+ * A failure mode by which an engine states its durability guarantee; see {@link Storage#survives}.
+ * Ordered from most to least frequent.
+ */
 public enum Mishap {
   /**
    * The server's process is killed. The machine keeps running, and so does the database if there is

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directories into which engines extract their native libraries. The temporary directory is
- * preferred, unless it is mounted {@code noexec}, full, read-only or missing.
+ * The directories into which engines extract their native (JNI) libraries. The temporary directory
+ * is preferred, unless it is mounted {@code noexec}, full, read-only or missing.
  */
 public final class NativeParts {
 

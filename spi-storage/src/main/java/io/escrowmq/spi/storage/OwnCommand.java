@@ -7,15 +7,15 @@ import java.security.CodeSource;
 import java.util.Optional;
 
 /**
- * Determines how the {@code mq} command is invoked on this machine. All texts in the code write the
- * command as {@code ./mq}, like the manual; errors, findings and log lines substitute the local
- * form. The command passes that form to the programs that it starts in the variable {@code
- * MQ_COMMAND}. A server started without the variable checks whether it is running from an
- * installation.
+ * Rewrites the command {@code ./mq} in error messages to the path by which operators run the CLI on
+ * this machine. All texts in the code write the command as {@code ./mq}, like the manual; errors,
+ * findings and log lines substitute the local form. The command passes that form to the programs
+ * that it starts in the variable {@code MQ_COMMAND}. A server started without the variable checks
+ * whether it is running from an installation.
  */
 public final class OwnCommand {
 
-  /** The form used in all texts. */
+  /** The command as the source code and the manual write it. */
   public static final String IN_TEXTS = "./mq";
 
   private static final String HERE =

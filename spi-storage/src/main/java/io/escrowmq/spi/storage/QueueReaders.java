@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Provides the read positions of a store's queues. Engines do not know about consumer groups, but
- * must not delete unread messages only because a disk is full. Thread-safe; may block, and may read
- * and write the store.
+ * The callback through which an engine's retention learns how far consumers have read each queue.
+ * Engines do not know about consumer groups, but must not delete unread messages only because a
+ * disk is full. Thread-safe; may block, and may read and write the store.
  */
 public interface QueueReaders {
 

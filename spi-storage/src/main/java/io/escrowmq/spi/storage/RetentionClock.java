@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * wall clock alone never ages data, because it may be wrong at any start.
  *
  * <p>Elapsed time is measured with the monotonic clock and persisted in the store, so it survives
- * restarts and changes of server. Each mark records the store time at a given elapsed time; all
- * data with an earlier timestamp existed by then. Between two marks, timestamps are trusted only if
- * both clocks agree on the length of the interval. Time during which the store was closed does not
- * count. Thread-safe; blocks for reads and writes of the store.
+ * restarts and changes of server. The clock stores time marks, each of which records the store time
+ * at a given elapsed time; all data with an earlier timestamp existed by then. Between two marks,
+ * timestamps are trusted only if both clocks agree on the length of the interval. Time during which
+ * the store was closed does not count. Thread-safe; blocks for reads and writes of the store.
  */
 public final class RetentionClock {
 
@@ -181,7 +181,10 @@ public final class RetentionClock {
     return reachedMs;
   }
 
-  /** Estimates the current mark without a write. */
+  /**
+   * Returns the current elapsed time and an estimate of the current store time, without writing to
+   * the store.
+   */
   private TimeMark now() {
     long passedMs = TimeUnit.NANOSECONDS.toMillis(time.nanos() - seenAtNanos);
     return new TimeMark(seenMs + passedMs, Math.max(marks.getLast().storeMs, time.nowMs()));

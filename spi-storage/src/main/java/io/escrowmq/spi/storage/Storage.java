@@ -46,7 +46,7 @@ public interface Storage extends StoreReads, AutoCloseable {
    */
   CompletionStage<WriteReceipt> write(WriteBatch batch);
 
-  /** Messages by key, by unique id, by time. */
+  /** Returns the index that finds messages by key or unique id within a time range. */
   MessageIndex index();
 
   /** Leases with fencing epochs. */
@@ -72,12 +72,15 @@ public interface Storage extends StoreReads, AutoCloseable {
     return Optional.empty();
   }
 
-  /** The messages in object storage. A wrapper of a store must forward this method. */
+  /**
+   * Returns the description of the messages that tiered storage keeps in an object store. A wrapper
+   * of a store must forward this method.
+   */
   default ArchiveTier archive() {
     return ArchiveTier.NONE;
   }
 
-  /** Retention, checkpoint, verification, statistics, health. */
+  /** Returns the operations for retention, checkpoints, verification, statistics and health. */
   Maintenance maintenance();
 
   /**

@@ -2,7 +2,10 @@ package io.escrowmq.spi.storage;
 
 import java.util.concurrent.CompletionStage;
 
-/** An intake table in the store's own database. */
+/**
+ * An intake (outbox) table in the store's own database, whose rows can be moved into queues in one
+ * database transaction.
+ */
 public interface StoreIntake extends IntakeTable {
 
   /**

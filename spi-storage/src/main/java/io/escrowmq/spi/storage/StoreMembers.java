@@ -44,7 +44,7 @@ public interface StoreMembers {
       };
 
   /**
-   * The reason why this server is not a member.
+   * The reason why this server is not a member of the replication group.
    *
    * @param text a one-sentence description
    * @param remedy the action that operators should take

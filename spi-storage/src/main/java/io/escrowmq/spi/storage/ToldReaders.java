@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Holds the {@link QueueReaders} registered with an engine. For use by engines. Thread-safe. */
+/**
+ * An engine's holder for the {@link QueueReaders} that the broker registers through {@link
+ * Maintenance#readBy}. Until then, no message counts as read. Thread-safe.
+ */
 public final class ToldReaders implements QueueReaders {
 
   private final AtomicReference<QueueReaders> delegate =

@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The archive's rows in a store. Topic rows are cached, and a change reaches the cache only after
- * it is written. Object rows are read on demand, so their number affects neither memory use nor
- * startup time. Thread-safe.
+ * The metadata of the archive, kept in tables of the local store: which objects exist, and which
+ * offsets they contain. Topic rows are cached, and a change reaches the cache only after it is
+ * written. Object rows are read on demand, so their number affects neither memory use nor startup
+ * time. Thread-safe.
  */
 public final class ArchiveCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveCatalog.class);
@@ -42,9 +43,9 @@ public final class ArchiveCatalog {
   private final Storage engine;
   private final Map<String, TopicRow> topics = new ConcurrentHashMap<>();
   private final Map<QueueId, Long> trimmedBelow = new ConcurrentHashMap<>();
-  private volatile StoreRow store;
+  private volatile ArchiveIdentityRow store;
 
-  private ArchiveCatalog(Storage engine, StoreRow store) {
+  private ArchiveCatalog(Storage engine, ArchiveIdentityRow store) {
     this.engine = engine;
     this.store = store;
     forEachRow(TopicRow.TABLE, row -> topics.put(row.key().asUtf8(), TopicRow.decode(row)));
@@ -52,16 +53,17 @@ public final class ArchiveCatalog {
   }
 
   /**
-   * Loads or creates the catalog, and suspends retention until readers are registered.
+   * Loads or creates the catalog. Also sets the {@link RetentionGuard}, so that after a restart the
+   * engine deletes nothing until the archive can report which messages are uploaded.
    *
    * @throws StorageException if a topic that is not selected has archived messages
    */
   public static ArchiveCatalog open(
       Storage engine, Predicate<String> selected, LongSupplier random) {
-    StoreRow store =
-        StoreRow.read(engine.tables())
+    ArchiveIdentityRow store =
+        ArchiveIdentityRow.read(engine.tables())
             .orElseGet(() ->
-                new StoreRow(
+                new ArchiveIdentityRow(
                     HexFormat.of().toHexDigits(random.getAsLong()),
                     (int) random.getAsLong(),
                     true));
@@ -81,13 +83,14 @@ public final class ArchiveCatalog {
   }
 
   /**
-   * Prepares a store for a server without an archive.
+   * Checks that a store can run without an archive, and removes the {@link RetentionGuard} that an
+   * earlier archive has set.
    *
    * @throws StorageException if the store has archived messages
    */
   public static void requireUnused(Storage engine) {
     if (isGuarded(engine)) {
-      new ArchiveCatalog(engine, StoreRow.read(engine.tables()).orElseThrow())
+      new ArchiveCatalog(engine, ArchiveIdentityRow.read(engine.tables()).orElseThrow())
           .releaseTopics(_ -> false, "escrowmq.archive.url is not set");
       write(engine, List.of(RetentionGuard.release(GUARD_OWNER)));
     }
@@ -127,13 +130,13 @@ public final class ArchiveCatalog {
             engine.log().bounds(new QueueId(row.topic(), it)).min() < row.mark(it).endOffset());
   }
 
-  public StoreRow store() {
+  public ArchiveIdentityRow store() {
     return store;
   }
 
   /** Makes this store the owner of the archive. Blocks. */
   public synchronized void takeOver(int generation) {
-    StoreRow taken = new StoreRow(store.archiveId(), generation, true);
+    ArchiveIdentityRow taken = new ArchiveIdentityRow(store.archiveId(), generation, true);
     write(engine, List.of(taken.put()));
     store = taken;
   }

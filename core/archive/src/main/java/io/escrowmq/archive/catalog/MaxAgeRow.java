@@ -29,7 +29,7 @@ public final class MaxAgeRow {
     long storedSeconds =
         engine
             .tables()
-            .get(StoreRow.TABLE, KEY)
+            .get(ArchiveIdentityRow.TABLE, KEY)
             .map(row ->
                 ByteReader.ofRow("the archive's retention", row.value().toArray())
                     .version(1)
@@ -45,7 +45,7 @@ public final class MaxAgeRow {
     }
     if (seconds != storedSeconds) {
       Bytes value = Bytes.wrap(new ByteWriter().number(1).number(seconds).toArray());
-      ArchiveCatalog.write(engine, List.of(new Mutation.Put(StoreRow.TABLE, KEY, value)));
+      ArchiveCatalog.write(engine, List.of(new Mutation.Put(ArchiveIdentityRow.TABLE, KEY, value)));
     }
   }
 

@@ -15,8 +15,8 @@ import java.util.Map;
  * @param lockedUntilMs 0 if the object has no lock
  * @param unusedSinceMs the retention clock's observed time at which no message of the object was
  *     readable any more, or {@link #IN_USE}
- * @param marks the progress of all queues of the topic after this object. The marks only rise from
- *     one object to the next, which allows a binary search
+ * @param marks for every queue of the topic, how far the queue is uploaded including this object.
+ *     The values never decrease from one object to the next, which allows a binary search
  */
 public record ObjectRow(
     ObjectName name,
@@ -27,14 +27,14 @@ public record ObjectRow(
     long lastStoreMs,
     long lockedUntilMs,
     long unusedSinceMs,
-    Map<Integer, QueueMark> marks) {
+    Map<Integer, UploadMark> marks) {
 
   public static final long IN_USE = -1;
 
   static final String TABLE = "archive-objects";
 
-  public QueueMark mark(int queue) {
-    return marks.getOrDefault(queue, QueueMark.NONE);
+  public UploadMark mark(int queue) {
+    return marks.getOrDefault(queue, UploadMark.NONE);
   }
 
   public ObjectRow unusedSince(long observedMs) {
@@ -58,7 +58,7 @@ public record ObjectRow(
     ByteWriter out = new ByteWriter().number(1).int32(name.generation()).int32(name.nonce());
     out.text(versionId).number(sizeBytes).bytes(sha256.toArray());
     out.number(firstStoreMs).number(lastStoreMs).number(lockedUntilMs).number(unusedSinceMs);
-    QueueMark.write(marks, out);
+    UploadMark.write(marks, out);
     return new Mutation.Put(TABLE, key(topic, name.number()), Bytes.wrap(out.toArray()));
   }
 
@@ -77,6 +77,6 @@ public record ObjectRow(
         in.number(),
         in.number(),
         in.number(),
-        QueueMark.read(in));
+        UploadMark.read(in));
   }
 }

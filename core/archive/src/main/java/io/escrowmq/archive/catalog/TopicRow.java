@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The archived part of a topic. Object numbers are dense.
+ * The catalog row of an archived topic. The topic's objects are numbered consecutively.
  *
  * @param firstNumber the first object that is still in the bucket
  * @param liveNumber the first object that may have readable messages
@@ -29,7 +29,7 @@ public record TopicRow(
     long sizeBytes,
     Bytes lastSha256,
     boolean dropped,
-    Map<Integer, QueueMark> marks,
+    Map<Integer, UploadMark> marks,
     Map<Integer, Long> startOffsets) {
 
   static final String TABLE = "archive-topics";
@@ -38,8 +38,8 @@ public record TopicRow(
     return new TopicRow(topic, 0, 0, 0, 0, Bytes.EMPTY, false, Map.of(), Map.of());
   }
 
-  public QueueMark mark(int queue) {
-    return marks.getOrDefault(queue, QueueMark.NONE);
+  public UploadMark mark(int queue) {
+    return marks.getOrDefault(queue, UploadMark.NONE);
   }
 
   public long startOffset(int queue) {
@@ -47,7 +47,7 @@ public record TopicRow(
   }
 
   /**
-   * Finds the first object in use that satisfies {@code reached}, by binary search. Returns the
+   * Finds the first unexpired object that satisfies {@code reached}, by binary search. Returns the
    * last object if none satisfies it.
    */
   public ObjectRow firstObject(LongFunction<ObjectRow> rows, Predicate<ObjectRow> reached) {
@@ -121,7 +121,9 @@ public record TopicRow(
         Map.copyOf(raised));
   }
 
-  /** Returns a row with no readable message. */
+  /**
+   * Returns a copy whose start offsets lie past all uploaded messages, so that none is readable.
+   */
   public TopicRow emptied(boolean isDropped) {
     Map<Integer, Long> ends = new HashMap<>(startOffsets);
     marks.forEach((queue, mark) -> ends.merge(queue, mark.endOffset(), Math::max));
@@ -140,7 +142,7 @@ public record TopicRow(
   Mutation put() {
     ByteWriter out = new ByteWriter().number(1).number(firstNumber).number(liveNumber);
     out.number(nextNumber).number(sizeBytes).bytes(lastSha256.toArray()).bool(dropped);
-    QueueMark.write(marks, out);
+    UploadMark.write(marks, out);
     out.list(
         new TreeMap<>(startOffsets).entrySet(),
         (it, to) -> to.number(it.getKey()).number(it.getValue()));
@@ -157,7 +159,7 @@ public record TopicRow(
         in.number(),
         Bytes.wrap(in.bytes()),
         in.bool(),
-        QueueMark.read(in),
+        UploadMark.read(in),
         in.list(it -> Map.entry((int) it.number(), it.number())).stream()
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)));
   }

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The trims of one batch, stored in that batch under a unique key and merged into the topic rows
- * later. A trim therefore reads no row, and cannot conflict with an upload or another trim.
+ * Records the {@link Mutation.Trim}s of one write batch, so that the trimmed messages also become
+ * unreadable in the archive. The row is written in the same batch under a unique key, and merged
+ * into the topic rows later. A trim therefore reads no row, and cannot conflict with an upload or
+ * another trim.
  *
  * @param offsets the new minimum offsets by topic and queue number
  */

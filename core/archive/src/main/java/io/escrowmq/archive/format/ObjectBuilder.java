@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Builds one object in memory. Single-use and not thread-safe. */
+/**
+ * Builds one archive object in memory: compressed blocks of messages, a key table and an index.
+ * Single-use and not thread-safe.
+ */
 public final class ObjectBuilder {
 
   /** The uncompressed size at which a block ends. */

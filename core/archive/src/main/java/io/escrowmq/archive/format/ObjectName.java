@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The last part of an object's name. Names never repeat, so a former leader overwrites nothing.
+ * The last part of an object's name. Every upload gets a new name, so a server that has lost its
+ * shard cannot overwrite an object of the new owner.
  *
  * @param number the object's position in its topic, from 0
  * @param generation changes when a restored or copied store takes the archive over

@@ -90,7 +90,7 @@ public final class ArchiveSearch {
     this.listener = listener;
   }
 
-  /** Returns the number of the topic's objects. */
+  /** Runs the search, and returns the number of the topic's objects in the bucket. */
   public int run() {
     List<Candidate> candidates = new ArrayList<>();
     originals(ObjectName.STORES).forEach(marker -> candidates.addAll(candidatesOf(marker)));
@@ -140,7 +140,10 @@ public final class ArchiveSearch {
     return candidates;
   }
 
-  /** Returns the oldest version of each name, because the archive never overwrites an object. */
+  /**
+   * Lists the objects in a folder, each in its oldest version. The archive never overwrites an
+   * object, so a newer version was not written by the archive.
+   */
   private Collection<StoredObject> originals(String folder) {
     Map<String, StoredObject> byName = new TreeMap<>();
     bucket.list(folder).forEach(object -> byName.put(object.name(), object));

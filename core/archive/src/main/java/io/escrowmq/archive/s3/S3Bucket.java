@@ -45,7 +45,8 @@ public final class S3Bucket implements Bucket {
   public StoredObject put(String name, byte[] content, ObjectLock lock) {
     Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", "application/octet-stream");
-    // Object lock requires this header, and some servers ignore the signed SHA-256.
+    // Always send Content-MD5: object lock requires the header, and some servers do not verify the
+    // signed SHA-256 of the body.
     headers.put("Content-MD5", Base64.getEncoder().encodeToString(ObjectChecksums.md5(content)));
     boolean locked = lock.mode() != ObjectLock.Mode.OFF;
     if (locked) {

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one version of a job: its stream application and its deliveries. A failed start is retried
- * until the instance is stopped. Thread-safe.
+ * Runs one version of an SQL job: the stream application that computes its queries, and the
+ * consumers that deliver its tables to web hooks and databases. A failed start is retried until the
+ * instance is stopped. Thread-safe.
  */
 final class JobInstance {
   private static final Logger log = LoggerFactory.getLogger(JobInstance.class);

@@ -81,7 +81,10 @@ final class JobWorker {
     }
   }
 
-  /** A changed job starts only after its previous instance has ended. */
+  /**
+   * Stops and starts instances to match the assigned jobs. A changed job starts only after its
+   * previous instance has ended.
+   */
   private void reconcile(List<AssignedJob> jobs) {
     instances.values().stream()
         .filter(it -> !jobs.contains(it.assignment()))

@@ -23,7 +23,7 @@ record BackupFolder(Path folder, BackupManifest manifest) {
 
   private static final String STORE = "store";
 
-  /** Keeps a tenth of the disk free. */
+  /** A copy of a backup is refused unless one tenth of the disk stays free. */
   private static final int RESERVE_DIVISOR = 10;
 
   private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);

@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Moves a finished backup from its folder into the archive's bucket. Blocks. */
 record BackupUploader(ArchiveOptions archive) {
 
-  /** The file in the backup directory that names the series of its backups in the bucket. */
+  /**
+   * The file in the backup directory with a random id. Uploaded backups with the same id form a
+   * series, whose members share unchanged chunks in the bucket.
+   */
   private static final String SERIES_FILE = ".archive-series";
 
   /**

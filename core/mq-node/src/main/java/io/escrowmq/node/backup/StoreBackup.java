@@ -47,7 +47,7 @@ final class StoreBackup {
   private final StorageContext context;
   private final BackupProgress progress;
 
-  /** An open store. */
+  /** The running store to back up: its engine's id, its directory, and its snapshots. */
   record BackupSource(String engine, Path directory, Snapshots snapshots) {}
 
   /**

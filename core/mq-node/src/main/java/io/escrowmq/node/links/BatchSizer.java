@@ -7,9 +7,9 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.List;
 
 /**
- * Adapts the batch size to the throughput of the connection. A batch must be large enough to
- * amortize the round trip, but not much larger, because an urgent message waits for up to two
- * batches. Not thread-safe.
+ * Adapts the size of the batches that a link copies between sites to the throughput of the
+ * connection. A batch must be large enough to amortize the round trip, but not much larger, because
+ * an urgent message waits for up to two batches. Not thread-safe.
  */
 final class BatchSizer {
 
@@ -40,7 +40,8 @@ final class BatchSizer {
   }
 
   /**
-   * Estimates how much of the limit the source used, including the messages that it filtered out.
+   * Estimates how many bytes the source broker read for a batch, including the messages that the
+   * link's filter removed.
    */
   private long scannedBytes(LinkBatch batch) {
     long offsets =

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one connection to a broker of the other site, and exchanges reports on it. Thread-safe. */
+/**
+ * Keeps one connection to a broker of the linked site, reconnects after failures, and periodically
+ * exchanges status reports (lag and problems) with that broker. Thread-safe.
+ */
 final class BrokerChannel implements RemoteEndpoint.Transport {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
   private static final long REPORT_CHECK_INTERVAL_MS = 5_000;
 
-  /** Reports are also the heartbeat; servers close a connection that is idle for two minutes. */
+  /**
+   * The maximum time between two status reports. The reports also serve as heartbeats, because
+   * servers close a connection that is idle for two minutes.
+   */
   private static final long IDLE_REPORT_INTERVAL_MS = 55_000;
 
   private final LinkContext link;

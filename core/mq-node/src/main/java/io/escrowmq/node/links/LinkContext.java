@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The objects that all loops of one link share. */
+/** The settings and services that all threads of one link to another site share. */
 record LinkContext(
     String ownSite,
     LinkSettings settings,

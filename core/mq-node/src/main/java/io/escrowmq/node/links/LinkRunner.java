@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs one link for one local broker: a channel to each remote broker, with a loop for each
- * direction.
+ * Runs a link, which copies topics between a local broker and another site. Opens a {@link
+ * BrokerChannel} to each broker of that site, with a {@link TransferLoop} for each direction.
  */
 public final class LinkRunner implements ConnectorState {
 

@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The virtual threads of one link. They are never interrupted, because an interrupt can close a
- * file or connection of the store; closing ends their pauses instead. Thread-safe.
+ * file or connection of the store; instead, {@link #close} wakes the threads that are in {@link
+ * #pause}. Thread-safe.
  */
 final class LinkThreads implements AutoCloseable {
 

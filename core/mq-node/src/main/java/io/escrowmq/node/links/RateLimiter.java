@@ -3,7 +3,10 @@ package io.escrowmq.node.links;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.concurrent.TimeUnit;
 
-/** Spaces the batches of one direction so that their bytes stay within a rate. Thread-safe. */
+/**
+ * Limits the bytes per second that a link copies in one direction, by delaying the next batch.
+ * Thread-safe.
+ */
 final class RateLimiter {
 
   private final long bytesPerSecond;

@@ -2,7 +2,10 @@ package io.escrowmq.node.links;
 
 import io.escrowmq.tx.RandomBytesSource;
 
-/** Random pauses that grow to a minute, so that sites do not reconnect in step. Not thread-safe. */
+/**
+ * Exponential backoff of up to one minute, with jitter so that many sites do not reconnect at the
+ * same time. Not thread-safe.
+ */
 final class RetryBackoff {
 
   private static final long MIN_DELAY_MS = 250;

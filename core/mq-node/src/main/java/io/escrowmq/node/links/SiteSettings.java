@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record SiteSettings(String name, String version, List<LinkSettings> links) {
 
-  /** A server that only accepts links. */
+  /** The settings of a server that opens no links, but accepts links from other sites. */
   public static final SiteSettings DEFAULT =
       new SiteSettings(LinkEngine.DEFAULT_SITE, "", List.of());
 
@@ -30,7 +30,10 @@ public record SiteSettings(String name, String version, List<LinkSettings> links
     }
   }
 
-  /** Every shard sends its own queues, but only the first shard, which serves devices, receives. */
+  /**
+   * Returns the links of one shard of a cluster. Every shard sends its own queues to other sites,
+   * but only shard 0, which serves MQTT and CoAP clients, receives messages from them.
+   */
   public SiteSettings ofShard(int shard) {
     return shard == 0
         ? this

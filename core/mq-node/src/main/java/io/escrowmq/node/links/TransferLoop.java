@@ -10,7 +10,10 @@ import io.escrowmq.spi.protocol.BrokerException;
 import java.util.List;
 import java.util.Set;
 
-/** Copies messages along one route until the link is closed, and retries after every failure. */
+/**
+ * Copies messages from one source broker to one receiving broker until the link is closed, and
+ * retries after every failure.
+ */
 final class TransferLoop {
 
   /**
@@ -84,7 +87,8 @@ final class TransferLoop {
   }
 
   /**
-   * Binds the session to one connection, because positions must be verified after each reconnect.
+   * Opens a session that uses only this connection, because the copied offsets must be compared
+   * with the source again after each reconnect.
    */
   private LinkSession open(LinkConnection connection) {
     LinkEndpoint remote =
@@ -128,7 +132,7 @@ final class TransferLoop {
     }
   }
 
-  /** Returns whether more messages are waiting. */
+  /** Copies one batch, and returns whether more messages are waiting at the source. */
   private boolean copyBatch(LinkSession session, int waitMs) {
     long readAtMs = link.time().steadyMs();
     LinkBatch batch = session.read(sizer.maxBytes(), waitMs);

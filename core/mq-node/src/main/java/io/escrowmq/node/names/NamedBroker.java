@@ -46,7 +46,10 @@ public record NamedBroker(
     QuotaLimiter quotaLimiter)
     implements BrokerServices {
 
-  /** The time within which a tool sends an offset reset to every name. */
+  /**
+   * How long an offset reset waits for the same reset under the other broker names; see {@link
+   * OffsetResetCoalescer}.
+   */
   private static final long RESET_COALESCE_MS = 1_000;
 
   private static NamedBroker create(
@@ -102,7 +105,9 @@ public record NamedBroker(
         broker, names, CompletableFuture.delayedExecutor(RESET_COALESCE_MS, TimeUnit.MILLISECONDS));
   }
 
-  /** For tests: uses another delayed executor. */
+  /**
+   * Like {@link #of(BrokerServices, List)}, with the executor that delays offset resets, for tests.
+   */
   static List<NamedBroker> of(BrokerServices broker, List<String> names, Executor delayedExecutor) {
     OffsetResetCoalescer resets = new OffsetResetCoalescer(broker, names, delayedExecutor);
     List<NamedBroker> namedBrokers = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A client's connection to the listener of one name. Translates the queue numbers in pushed
- * requests.
+ * A client's connection to one of a broker's several names; see {@link NamedBroker}. Translates the
+ * queue numbers in pushed requests.
  */
 record NamedConnection(ClientConnection connection, QueueNumberMapping queueNumberMapping)
     implements ClientConnection {

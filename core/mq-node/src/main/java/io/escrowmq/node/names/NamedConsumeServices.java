@@ -11,7 +11,10 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The consume services of one broker name, restricted to that name's share of the queues. */
+/**
+ * The consume services of a {@link NamedBroker}, which translate queue numbers to and from the
+ * underlying broker.
+ */
 record NamedConsumeServices(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements ConsumeServices {
 
@@ -62,7 +65,7 @@ record NamedConsumeServices(BrokerServices broker, QueueNumberMapping queueNumbe
     return new NamedHandover(broker.consuming().handover(), queueNumberMapping);
   }
 
-  /** Handover of this name's queues. */
+  /** Passes rebalance events to the underlying broker, with translated queue numbers. */
   private record NamedHandover(QueueHandover delegate, QueueNumberMapping queueNumberMapping)
       implements QueueHandover {
 

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The group directory for one name. Lists only the members connected through this name's listener.
+ * The group administration of a {@link NamedBroker}. Lists only the clients that are connected to
+ * that broker name's listener.
  */
 record NamedGroupDirectory(
     GroupDirectory all, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets)
@@ -77,7 +78,7 @@ record NamedGroupDirectory(
     return all.readRules();
   }
 
-  /** Group offsets in this name's share of the queues. */
+  /** The committed offsets of groups, restricted to the queues of one broker name. */
   private record NamedProgress(
       GroupProgress delegate, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets)
       implements GroupProgress {

@@ -7,7 +7,10 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
 import java.util.List;
 
-/** Registers the clients that connect through the listener of one name. */
+/**
+ * The client registration of a {@link NamedBroker}. Wraps each connection in a {@link
+ * NamedConnection}.
+ */
 record NamedGroups(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements GroupServices {
 

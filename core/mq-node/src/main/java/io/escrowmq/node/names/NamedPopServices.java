@@ -11,7 +11,10 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The POP services of one broker name, restricted to that name's share of the queues. */
+/**
+ * The POP services of a {@link NamedBroker}, which deliver only from the queues of that broker
+ * name.
+ */
 record NamedPopServices(PopServices delegate, QueueNumberMapping queueNumberMapping)
     implements PopServices {
 

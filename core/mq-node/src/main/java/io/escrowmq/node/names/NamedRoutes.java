@@ -7,8 +7,8 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 
 /**
- * Routes that list every topic under every name, even if the name has no queue of the topic,
- * because tools query all names.
+ * The routes of a broker with several broker names. A topic's route lists every name, even one that
+ * has no queue of the topic, because admin tools query all names.
  */
 record NamedRoutes(BrokerServices broker, List<Routes> byName) implements Routes {
 

@@ -17,7 +17,10 @@ import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The send services of one broker name, restricted to that name's share of the queues. */
+/**
+ * The send services of a {@link NamedBroker}, which store messages in the queues of that broker
+ * name.
+ */
 final class NamedSendServices implements SendServices {
 
   private final BrokerServices broker;
@@ -66,7 +69,10 @@ final class NamedSendServices implements SendServices {
             .sendAll(requests.stream().map(this::toInternal).toList(), firstKey);
   }
 
-  /** Keys are shared by all names, because they belong to the underlying broker. */
+  /**
+   * Idempotency keys are stored by the underlying broker, so a retry under another broker name is
+   * also detected.
+   */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return broker

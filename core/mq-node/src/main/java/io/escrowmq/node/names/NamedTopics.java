@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The topic services of one broker name, which show only that name's share of each topic's queues.
- * Each broker name is also a routable topic.
+ * The topic services of one broker name, which show only the queues that belong to that name. Each
+ * broker name is also a routable topic.
  */
 record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping, List<String> names)
     implements TopicServices {
@@ -28,7 +28,7 @@ record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping,
             : queueNumberMapping.toExternal(it));
   }
 
-  /** True if every name writes to the topic's only queue. */
+  /** Whether this is the saga topic with a single queue, to which all broker names write. */
   static boolean isShared(TopicConfig topic) {
     return topic.name().equals(SagaDesk.TOPIC) && topic.writeQueues() == 1;
   }

@@ -14,10 +14,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Maps the broker's queues to the queues of one name. A name has every {@code count}-th queue of a
- * topic, starting at {@code index} and renumbered from 0, so existing queues keep their numbers
- * when a topic grows. Messages carry the name's address as their store host, so that clients send
- * them back there.
+ * Translates queue numbers for a broker that clients see under several broker names. Internal
+ * numbers are the broker's own; external numbers are those that the clients of one name see. A name
+ * has every {@code count}-th queue of a topic, starting at {@code index} and renumbered from 0, so
+ * existing queues keep their numbers when a topic grows. Messages carry the name's address as their
+ * store host, so that clients send them back there.
  */
 record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> address) {
 

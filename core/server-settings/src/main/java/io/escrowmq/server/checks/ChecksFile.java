@@ -27,9 +27,10 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.FileSystemResource;
 
 /**
- * The operator's file that configures external transaction checks for producer groups, with lines
- * of the form {@code group.http.name=value} or {@code group.sql.name=value}. This file is the only
- * source of check addresses.
+ * The operator's file that lets the server resolve a producer group's undecided transactions
+ * through an HTTP service or a database table instead of check-backs, with lines of the form {@code
+ * group.http.name=value} or {@code group.sql.name=value}. This file is the only source of check
+ * addresses.
  */
 public final class ChecksFile {
 
@@ -39,7 +40,10 @@ public final class ChecksFile {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(4);
 
-  /** A smaller number without a unit is unlikely to mean milliseconds. */
+  /**
+   * The smallest timeout that may be written without a unit. A smaller number was probably meant as
+   * seconds.
+   */
   private static final int MIN_UNITLESS_TIMEOUT_MS = 100;
 
   private static final int MIN_SECRET_LENGTH = 16;

@@ -125,8 +125,8 @@ final class HttpCheck implements ExternalCheck {
   }
 
   /**
-   * The signed text is unambiguous, because the handle has a fixed length and the time has only
-   * digits.
+   * Signs {@code handle.time.key}. That text is unambiguous although the key may contain dots,
+   * because the handle has a fixed length and the time has only digits.
    */
   static String signature(byte[] secret, String handle, long timeMs, String key) {
     try {
@@ -163,7 +163,10 @@ final class HttpCheck implements ExternalCheck {
     };
   }
 
-  /** An invalid response neither decides the transaction nor counts as an attempt. */
+  /**
+   * Returns the failure for an invalid response, which neither decides the transaction nor counts
+   * against its limit of check-backs.
+   */
   private UncheckedIOException invalidResponse(String what) {
     return new UncheckedIOException(new IOException(name() + " responded with " + what));
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements ExternalCheck {
 
-  /** Equal to the number of the check's database connections. */
+  /** The maximum number of concurrent checks, which equals the size of the connection pool. */
   private static final int MAX_CONCURRENT = 4;
 
   @Override
@@ -37,7 +37,8 @@ record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements 
             ? Optional.of(checkRequest.handle().toString())
             : checkRequest.message().uniqueKey().filter(it -> !it.isEmpty());
     if (key.isEmpty()) {
-      // Without a key, no journal row can match, and a tombstone would settle nothing.
+      // Without a key, the transaction can be neither found in the journal nor marked there as
+      // rolled back.
       return CompletableFuture.completedFuture(new Answer.Unknown());
     }
     CompletableFuture<Answer> result = new CompletableFuture<>();

@@ -18,7 +18,7 @@ public final class DurationParser {
   private static final Pattern PART = Pattern.compile("(\\d+)\\s*(\\p{L}+)\\s*");
   private static final long MAX_DAYS = 1_000_000_000;
 
-  /** In the required order, largest unit first. */
+  /** The units, in the order in which a text must use them: largest first. */
   private static final List<Unit> UNITS =
       List.of(
           new Unit(ChronoUnit.DAYS, List.of("d", "day", "days")),

@@ -56,7 +56,10 @@ public final class ScratchFolder {
         folder);
   }
 
-  /** Probes with a real file, because both the permissions and the mount must allow execution. */
+  /**
+   * Whether files in the folder can be written and executed. Creates a test file, because the
+   * answer depends on both the permissions and the mount options.
+   */
   private static boolean allowsExecutables(Path folder) {
     try {
       Path probe = Files.createTempFile(folder, "escrowmq-", ".probe");

@@ -26,7 +26,7 @@ public record AccessSettings(
         .check();
   }
 
-  /** Returns the allowed host names as a list. */
+  /** Returns the host names in the comma-separated setting {@code allowed-hosts}. */
   public List<String> allowedHostNames() {
     return ListSetting.split(allowedHosts, ",");
   }

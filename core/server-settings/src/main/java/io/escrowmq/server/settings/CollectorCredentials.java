@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The contents of the files with which the server and a collector of spans authenticate each other.
+ * The contents of the files with which the server and an OpenTelemetry collector authenticate each
+ * other.
  *
  * @param headers the headers of each export request, by lower-case name
  * @param authorities the authorities that may sign the collector's certificate; empty for the JVM's

@@ -199,7 +199,10 @@ public final class DestinationsFile {
             list(text).filter(tables -> tables.stream().allMatch(TABLE_NAME.asMatchPredicate())));
   }
 
-  /** The error omits the value and the parser's message, because a value may contain a secret. */
+  /**
+   * Parses a value, or throws if the parser fails or returns empty. The error omits the value and
+   * the parser's message, because a value may contain a secret.
+   */
   private <T> T parse(
       String key, String text, String remedy, Function<String, Optional<T>> parser) {
     try {
@@ -231,7 +234,7 @@ public final class DestinationsFile {
     return value;
   }
 
-  /** Returns empty if the text has no element. */
+  /** Splits a comma-separated list. Returns empty if the list has no element. */
   private static Optional<List<String>> list(String text) {
     List<String> elements =
         Arrays.stream(text.split(",", -1))

@@ -49,7 +49,8 @@ public record EscrowSettings(
     link = link == null ? Map.of() : Map.copyOf(link);
     RangeValidator rangeValidator =
         RangeValidator.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
-    // Validate at startup, and not when another server's shard is taken over.
+    // Validate the intakes now. Otherwise an error would appear only when this server takes over
+    // the shard that uses the intake.
     intake.forEach((name, one) -> one.check(name, rangeValidator));
     rangeValidator.check();
   }

@@ -92,7 +92,7 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
         : Optional.empty();
   }
 
-  /** Finds members that cannot be resolved or that resolve to the same address. */
+  /** Finds the Raft members whose host names cannot be resolved, or resolve to the same address. */
   private List<NodeStartException> ofMembers(List<String> members) {
     String setting = EscrowSettings.PREFIX + ".storage.raft." + MEMBERS;
     List<NodeStartException> found = new ArrayList<>();

@@ -30,8 +30,8 @@ final class IntakeSettingsFactory {
 
   /**
    * Returns the intakes whose rows one shard moves into queues. A table in the store's database is
-   * divided among all shards. A table in another database is handled only by the first shard, which
-   * records the last move in its own store.
+   * divided among all shards. A table in another database is handled only by the first shard,
+   * because the ids of the rows that were moved last are recorded in one shard's store.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

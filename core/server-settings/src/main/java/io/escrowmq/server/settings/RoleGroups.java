@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that grant each role. Semicolons separate the groups, because distinguished names
- * contain commas.
+ * The LDAP or OpenID Connect groups whose members have each operator role. Semicolons separate the
+ * groups, because distinguished names contain commas.
  */
 public record RoleGroups(
     @Nullable String look,

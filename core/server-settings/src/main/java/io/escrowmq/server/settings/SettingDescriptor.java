@@ -1,7 +1,8 @@
 package io.escrowmq.server.settings;
 
 /**
- * One row of the reference page.
+ * The description of one setting, from which a row of {@code docs/operating/settings.md} is
+ * generated.
  *
  * @param key the full key, in kebab-case
  * @param type the type of the value, for example {@code duration}

@@ -154,7 +154,10 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
     }
   }
 
-  /** The annotation targets parameters, so it sits on the canonical constructor. */
+  /**
+   * Returns a setting's {@link DefaultValue}. That annotation applies only to parameters, so it is
+   * read from the record's canonical constructor.
+   */
   private static @Nullable DefaultValue canonicalDefault(RecordComponent component) {
     Class<?> owner = component.getDeclaringRecord();
     RecordComponent[] all = owner.getRecordComponents();

@@ -235,8 +235,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   }
 
   /**
-   * A separate listener for health and metrics inherits the REST API's address and TLS unless
-   * configured otherwise.
+   * Returns the separate listener for health and metrics, which inherits the REST API's address and
+   * TLS unless configured otherwise.
    */
   private static HttpListener management(ConfigurableEnvironment environment, HttpListener api) {
     String own = "management.server.ssl";

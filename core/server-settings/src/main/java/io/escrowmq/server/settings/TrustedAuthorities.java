@@ -12,7 +12,10 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.pem.PemContent;
 
-/** Reads the certificate authorities that may sign the certificate of a log-in provider. */
+/**
+ * Reads the certificate authorities that may sign the certificate of a remote service: an identity
+ * provider, an S3 bucket or a linked site.
+ */
 public final class TrustedAuthorities {
 
   private TrustedAuthorities() {}

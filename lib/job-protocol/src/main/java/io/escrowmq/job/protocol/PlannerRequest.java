@@ -5,8 +5,9 @@ import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import java.util.List;
 
 /**
- * A request to the planner, which sends one {@link PlannerResponse} for each request. A session
- * holds a sample of messages and at most one trial run.
+ * A request from the server to the planner, the child process that compiles and tries SQL scripts.
+ * The planner sends one {@link PlannerResponse} for each request. A session holds a sample of
+ * messages and at most one trial run.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface PlannerRequest {

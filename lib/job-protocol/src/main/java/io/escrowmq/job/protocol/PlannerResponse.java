@@ -18,7 +18,7 @@ public sealed interface PlannerResponse {
   /**
    * The request failed.
    *
-   * @param line the place in the script, from 1; 0 if the cause has no place
+   * @param line the line of the error in the script, from 1; 0 if the error has no position
    */
   record Rejected(int line, int column, String reason) implements PlannerResponse {}
 

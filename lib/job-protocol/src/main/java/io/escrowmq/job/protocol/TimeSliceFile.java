@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Shows which jobs are computing, in a small file that the worker maps into memory. The server can
- * read the file even if the worker hangs or has run out of memory, and a time slice costs no system
- * call. Thread-safe.
+ * A small memory-mapped file in which the SQL worker records which jobs are currently running code.
+ * Each uninterrupted period of a job's work is a time slice; the server uses the file to find a job
+ * whose slice does not end. The server can read the file even if the worker hangs or has run out of
+ * memory, and a time slice costs no system call. Thread-safe.
  *
  * <p>Each slot has the slice's number (int64; 0 if the slot is free), the length of the job's name
  * (int8), and the name.

@@ -17,7 +17,7 @@ import org.rocksdb.ColumnFamilyOptions;
  */
 public final class AutoRecoveryDisabler {
 
-  /** Larger than any file system. */
+  /** A write buffer size that exceeds the capacity of any file system. */
   static final long MORE_THAN_A_DISK = 1L << 62;
 
   private AutoRecoveryDisabler() {}

@@ -25,7 +25,7 @@ public final class CompactionSpaceLimiter implements AutoCloseable {
     files.setMaxAllowedSpaceUsage(LIMIT);
   }
 
-  /** For {@link org.rocksdb.DBOptions#setSstFileManager}. */
+  /** Returns the file manager to pass to {@link org.rocksdb.DBOptions#setSstFileManager}. */
   public SstFileManager files() {
     return files;
   }

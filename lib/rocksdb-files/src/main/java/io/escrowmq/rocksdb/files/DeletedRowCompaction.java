@@ -109,7 +109,7 @@ public final class DeletedRowCompaction<F extends Enum<F>>
   }
 
   /**
-   * Estimates the space that a compaction would free, as the larger of two figures. One assumes
+   * Estimates the space that a compaction would free, as the larger of two estimates. One assumes
    * that each tombstone deletes a row of average size. The other assumes that the data above the
    * last level replaces as much deleted data.
    */

@@ -4,8 +4,8 @@ import io.escrowmq.spi.storage.HoldStatus;
 import java.nio.ByteBuffer;
 
 /**
- * The stored outcome of a decided hold. The offset and the position are -1 if the hold was
- * discarded.
+ * The stored outcome of a hold (an invisible half message or delayed message) that was released
+ * into its queue or discarded. The offset and the position are -1 if the hold was discarded.
  */
 public record HoldDecision(boolean released, long queueOffset, long position, long decidedAtMs) {
 
@@ -15,7 +15,7 @@ public record HoldDecision(boolean released, long queueOffset, long position, lo
     return new HoldDecision(false, -1, -1, nowMs);
   }
 
-  /** Converts a decision that another store made. */
+  /** Converts a decision that is restored from another store. */
   public static HoldDecision of(HoldStatus status) {
     return new HoldDecision(
         status.state() == HoldStatus.State.RELEASED,

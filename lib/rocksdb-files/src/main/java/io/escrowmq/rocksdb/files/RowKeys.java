@@ -20,7 +20,7 @@ public final class RowKeys {
     return ByteBuffer.allocate(HoldId.BYTES).putLong(id.high()).putLong(id.low()).array();
   }
 
-  /** Returns the key that orders a hold by kind and id. */
+  /** Returns the index key that sorts held messages by kind and id. */
   public static byte[] ofKind(HoldKind kind, HoldId id) {
     return ByteBuffer.allocate(1 + HoldId.BYTES)
         .put((byte) kind.code())

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An application, as each of its brokers stores it.
+ * The stored definition of a stream application, of which each of its brokers has a copy.
  *
  * @param plan the plan of the instance that started last
  * @param retired the steps of earlier plans whose state still exists
@@ -30,7 +30,10 @@ public record ApplicationRow(
   private static final int VERSION = 1;
   private static final int MAX_BYTES = 256 << 10;
 
-  /** No client can create or send to a topic whose name contains this separator. */
+  /**
+   * Separates the parts of a repartition topic's name. Clients cannot create or send to a topic
+   * whose name contains this character.
+   */
   private static final String SEPARATOR = ":";
 
   /**

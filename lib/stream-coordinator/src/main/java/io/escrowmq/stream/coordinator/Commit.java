@@ -5,7 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * The results of one batch of some of a broker's tasks.
+ * A stream instance's request to atomically store the results of a batch of events: output
+ * messages, dead letters, state changes and input offsets, for one or more tasks of one broker.
  *
  * @param id the id of the {@link Layout}
  * @param outputs the messages, in the order in which they must be stored

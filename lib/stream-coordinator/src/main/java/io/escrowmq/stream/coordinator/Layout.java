@@ -5,7 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * The placement of an application's partitions, fixed at its first start.
+ * The assignment of a stream application's key partitions to brokers, fixed at the application's
+ * first start.
  *
  * @param id 8 hexadecimal digits that distinguish the application from an earlier application of
  *     the same name that was reset

@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requests the layout of an application.
+ * A stream instance's first request to a broker, which registers the application or queries its
+ * {@link Layout}.
  *
  * @param definition the definition to store unless a different layout is stored; empty for a
  *     read-only query
  */
 public record Open(String application, Optional<Definition> definition) {
   /**
-   * The plan that an instance runs, and its layout.
+   * The topology that an instance runs, and the assignment of partitions to brokers that the
+   * instance proposes.
    *
    * @param startsMs by topic, the store time from which an input is read if it is new to the
    *     application; without an entry, it is read from its oldest message

@@ -5,8 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * Consecutive events of a queue in their wire encoding, because a backlog of objects would burden
- * the garbage collector. Immutable.
+ * Consecutive stream events of one queue, serialized in one byte array. Events are decoded only on
+ * access, because a large backlog of objects would burden the garbage collector. Immutable.
  */
 public final class PackedEvents {
 

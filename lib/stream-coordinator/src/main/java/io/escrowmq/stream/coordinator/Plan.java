@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * The information about a topology that a broker needs.
+ * The summary of a stream topology that brokers store: its topics and its named steps (operators).
  *
  * @param inputs the topics that the topology reads, including its retry topic if it produces dead
  *     letters
@@ -34,7 +34,7 @@ public record Plan(
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 
   /**
-   * A named step.
+   * A named operator of the topology, which may have state or repartition its events.
    *
    * @param meaning the state signature, which describes how the step's state is interpreted and
    *     must never change

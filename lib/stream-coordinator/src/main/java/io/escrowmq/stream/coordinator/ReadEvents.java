@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request to read queues of one broker.
+ * A stream instance's fetch request for the input and repartition queues on one broker.
  *
  * @param id the id of the {@link Layout}
  * @param waitMs how long to wait while there are no events and the revision is unchanged
- * @param revision the last revision that the broker reported
+ * @param revision the last version of the task assignment that the broker reported
  * @param withTasks whether the response should include the progress of the broker's tasks
  */
 public record ReadEvents(
@@ -51,7 +51,8 @@ public record ReadEvents(
   }
 
   /**
-   * The fields that format 2 appends to the request.
+   * The optional fields of the request, which brokers understand from request format 2 on; see
+   * {@link Open.Answer#FORMAT}.
    *
    * @param withProperties the topics whose events should include the message's properties
    * @param frontierAgeMs the maximum age of the response's frontier, or {@link #NO_FRONTIER}
@@ -66,7 +67,10 @@ public record ReadEvents(
       List<Report> reports,
       String stall,
       boolean acceptsGaps) {
-    /** Requests no frontier. The response has the broker's clock instead. */
+    /**
+     * The {@code frontierAgeMs} of a client that does not need {@link Answer#frontierMs}, which
+     * then contains the broker's clock.
+     */
     public static final int NO_FRONTIER = -1;
 
     public static final Options NONE = new Options(List.of(), NO_FRONTIER, List.of(), "");
@@ -155,7 +159,7 @@ public record ReadEvents(
   }
 
   /**
-   * The fields of a message that a stream needs.
+   * An input message, reduced to the fields that a stream application needs.
    *
    * @param systemFlag indicates whether the body is compressed
    * @param key the ordering key, or empty if there is none
@@ -240,7 +244,7 @@ public record ReadEvents(
   }
 
   /**
-   * The committed progress of a task.
+   * A task's committed offsets and watermarks, with the end offset of its input queue.
    *
    * @param end the next offset of the queue that the task reads, read after the clock; 0 for a
    *     partition

@@ -77,7 +77,8 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
    * The response.
    *
    * @param pages the pages of the first ranges, at least one; the remaining ranges must be
-   *     requested again. Empty if a partition no longer matches its owner's view
+   *     requested again. Empty if the requester is fenced: a partition's stored epoch or commit
+   *     number does not match the request
    */
   public record Answer(List<Page> pages) {
 

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules for deleting the stores that a topology no longer has. A store is first marked in the
- * application's row, so that no topology can continue with a partly deleted store. Stateless.
+ * The rules for deleting the state stores that a new version of a stream topology no longer uses. A
+ * store is first marked in the application's row, so that no topology can continue with a partly
+ * deleted store. Stateless.
  */
 public final class StoreDeletion {
 
-  /** The state signature of a marked store. */
+  /** The {@link Plan.Step#meaning} of a state store that is marked for deletion. */
   private static final String MARK = "(being deleted)";
 
   /** The characters that may follow a store's name in a key ({@code docs/formats/streams.md}). */

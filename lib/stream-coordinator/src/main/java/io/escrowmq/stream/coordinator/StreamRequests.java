@@ -3,8 +3,9 @@ package io.escrowmq.stream.coordinator;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The requests that an instance sends to one broker. Each request carries the name of the
- * application, which is also its consumer group, and is safe to retry. No method blocks.
+ * The requests that an instance of a stream application sends to one broker. Each request carries
+ * the name of the application, which is also its consumer group, and is safe to retry. No method
+ * blocks.
  */
 public interface StreamRequests {
   int TAKE_TASKS = 30_005;

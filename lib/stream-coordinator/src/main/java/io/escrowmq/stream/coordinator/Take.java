@@ -5,7 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * A member's request to acquire, keep or release its tasks on one broker.
+ * The heartbeat of a stream instance (a member), with which the instance acquires, keeps or
+ * releases its tasks on one broker.
  *
  * @param id the id of the {@link Layout}
  * @param version the version of the member's {@link Plan}; a member whose version differs from the
@@ -21,9 +22,11 @@ public record Take(
     Wish wish,
     int leaseMs,
     List<Held> held) {
-  /** The requested operation. */
+  /** The operation that the member requests. */
   public enum Wish {
-    /** Releases the tasks beyond the member's share, and acquires free tasks up to that share. */
+    /**
+     * Rebalances: the member releases or acquires tasks until it has its even share of all tasks.
+     */
     SHARE,
     /** Only renews the lease. */
     STAY,
@@ -48,7 +51,8 @@ public record Take(
   }
 
   /**
-   * The member's tasks, which are empty unless the member requested its share.
+   * The response with the member's assigned tasks. The list is empty unless the request was {@link
+   * Wish#SHARE}.
    *
    * @param revision while the broker reports this revision, repeating the request changes nothing
    * @param replaced whether an instance with a different topology has started since

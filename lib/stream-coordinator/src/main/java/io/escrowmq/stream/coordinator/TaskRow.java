@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything that a broker stores about a task, apart from its state.
+ * The stored metadata of a stream task: owner epoch, input offsets, watermarks and counters. The
+ * task's key-value state is stored separately.
  *
  * @param epoch increases with each new owner
  * @param commit the number of the task's last commit
@@ -24,7 +25,8 @@ public record TaskRow(
     Optional<Stop> stop,
     String skip) {
   /**
-   * The name of the only position, and of the event-time watermark, of a task that reads a topic.
+   * The key under which {@link Progress} has the offset and the event-time watermark of a task that
+   * reads an input topic.
    */
   public static final String SOURCE = "";
 
@@ -117,7 +119,8 @@ public record TaskRow(
   public record Counts(long events, long late, long failed) {}
 
   /**
-   * The reason why a task is parked.
+   * The failure that has parked a task. A parked task processes no events until an operator resumes
+   * it.
    *
    * @param step the step that failed
    * @param origin the message that caused the event, the timer, or the gap in a queue

@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The progress of a running application that a broker keeps only in memory. Instances repeat their
- * reports, so a restart of the broker loses nothing. All times are by one monotonic clock.
+ * The reports of a stream application's instances that a broker keeps only in memory: each task's
+ * {@link ReadEvents.Report frontiers}, and the reason for a stalled watermark. Instances repeat
+ * their reports, so a restart of the broker loses nothing. All times are by one monotonic clock.
  * Thread-safe.
  */
 public final class VolatileProgress {

@@ -6,7 +6,10 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks one operator's permissions on links. A status contains no message contents. */
+/**
+ * Checks one operator's permissions on links. Viewing a link needs no permission on its topics,
+ * because a link's status contains no message contents.
+ */
 record CheckedLinkAdmin(LinkAdmin admin, PermissionChecker permissionChecker) implements LinkAdmin {
 
   @Override

@@ -4,7 +4,7 @@ import io.escrowmq.spi.protocol.NamedValues;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks one caller's permissions on the named values of tools. */
+/** Checks one caller's permissions on the key-value configuration that admin tools store. */
 record CheckedNamedValues(NamedValues values, PermissionChecker permissionChecker)
     implements NamedValues {
 

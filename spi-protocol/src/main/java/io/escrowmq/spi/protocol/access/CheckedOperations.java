@@ -46,13 +46,13 @@ record CheckedOperations(
   @Deprecated
   @Override
   public TransactionDesk transactionDesk() {
-    return new CheckedTransactionDesk(broker, operations.transactionAdmin(), permissionChecker);
+    return new CheckedTransactionAdmin(broker, operations.transactionAdmin(), permissionChecker);
   }
 
   @Deprecated
   @Override
   public MessageDesk messageDesk() {
-    return new CheckedMessages(broker, operations.messageAdmin(), permissionChecker);
+    return new CheckedMessageAdmin(broker, operations.messageAdmin(), permissionChecker);
   }
 
   @Deprecated
@@ -64,7 +64,7 @@ record CheckedOperations(
   @Deprecated
   @Override
   public StreamDesk streamDesk() {
-    return new CheckedStreamDesk(operations.streamAdmin(), permissionChecker);
+    return new CheckedStreamAdmin(operations.streamAdmin(), permissionChecker);
   }
 
   @Override
@@ -102,7 +102,7 @@ record CheckedOperations(
   @Deprecated
   @Override
   public DeviceDesk deviceDesk() {
-    return new CheckedDevices(operations.deviceAdmin(), permissionChecker);
+    return new CheckedDeviceAdmin(operations.deviceAdmin(), permissionChecker);
   }
 
   @Override

@@ -16,13 +16,13 @@ import java.util.Optional;
  * the transactions that it may decide.
  */
 record CheckedPullChecks(
-    BrokerServices broker, TransactionDesk desk, PermissionChecker permissionChecker)
+    BrokerServices broker, TransactionDesk admin, PermissionChecker permissionChecker)
     implements PullChecks {
 
   @Override
   public TransactionDesk.Page open(String producerGroup, int limit, Optional<String> cursor) {
     Principal _ = permissionChecker.user();
-    TransactionDesk.Page page = desk.pullChecks().open(producerGroup, limit, cursor);
+    TransactionDesk.Page page = admin.pullChecks().open(producerGroup, limit, cursor);
     return new TransactionDesk.Page(
         page.entries().stream().filter(this::mayDecide).toList(), page.cursor());
   }
@@ -30,7 +30,7 @@ record CheckedPullChecks(
   @Override
   public Optional<Message> message(String handle, String producerGroup) {
     return belongsToGroup(handle, producerGroup)
-        ? desk.pullChecks().message(handle, producerGroup)
+        ? admin.pullChecks().message(handle, producerGroup)
         : Optional.empty();
   }
 
@@ -38,7 +38,7 @@ record CheckedPullChecks(
   public TransactionDesk.Verdict answer(
       String handle, String producerGroup, TransactionEntry.Decision decision, String identity) {
     return belongsToGroup(handle, producerGroup)
-        ? desk.pullChecks().answer(handle, producerGroup, decision, identity)
+        ? admin.pullChecks().answer(handle, producerGroup, decision, identity)
         : new TransactionDesk.Verdict.NotFound();
   }
 
@@ -49,7 +49,8 @@ record CheckedPullChecks(
   private boolean belongsToGroup(String handle, String producerGroup) {
     permissionChecker.requireProducer();
     Optional<TransactionEntry> found =
-        desk.find(handle)
+        admin
+            .find(handle)
             .map(TransactionDesk.Details::entry)
             .filter(entry -> entry.producerGroup().equals(producerGroup));
     found.ifPresent(entry -> permissionChecker.require(toDecide(entry)));
@@ -69,7 +70,7 @@ record CheckedPullChecks(
 
   private Optional<Message> heldSagaMessage(TransactionEntry entry) {
     return entry.topic().equals(SagaDesk.TOPIC)
-        ? desk.pullChecks().message(entry.handle(), entry.producerGroup())
+        ? admin.pullChecks().message(entry.handle(), entry.producerGroup())
         : Optional.empty();
   }
 

@@ -52,7 +52,7 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
     return report.compactedOffsets(queue);
   }
 
-  /** Needs the same permission as the change itself. */
+  /** A preview requires the same permission as changing the topic's configuration. */
   @Override
   public Optional<Preview> preview(TopicConfig changed) {
     permissionChecker.requireTopic(changed.name(), PermissionChecker.CREATE);

@@ -23,11 +23,11 @@ import java.util.Set;
  * Checks one caller's permissions on sagas. A saga's commands count as sent by the caller;
  * otherwise {@link SagaDesk#TOPIC} would bypass topic permissions.
  */
-record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implements SagaDesk {
+record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) implements SagaDesk {
 
   /**
-   * Rejects a saga start or a composed command if the caller may not send to one of its step
-   * topics.
+   * Rejects a message to the saga topic if the broker would forward a command from that message to
+   * a step's topic to which the caller may not send.
    */
   static void requireStepTopics(
       BrokerServices broker, PermissionChecker permissionChecker, SendRequest request) {
@@ -67,7 +67,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   @Override
   public Page list(Query query) {
     requireViewRole();
-    Page page = desk.list(query);
+    Page page = admin.list(query);
     return new Page(
         permissionChecker.filterAllowed(
             page.entries(), saga -> denial(saga, PermissionChecker.READ)),
@@ -77,7 +77,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   @Override
   public Optional<SagaDetails> find(String id) {
     requireViewRole();
-    return desk.find(id).map(this::asReadable);
+    return admin.find(id).map(this::asReadable);
   }
 
   private SagaDetails asReadable(SagaDetails all) {
@@ -98,27 +98,28 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
         wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE,
         "perform this action on sagas");
     if (permissionChecker.hasDeniedTopics()) {
-      desk.find(id)
+      admin
+          .find(id)
           .map(SagaDetails::entry)
           .ifPresent(saga ->
               permissionChecker.throwIfRejected(
                   denial(saga, PermissionChecker.READ)
                       .or(() -> denial(saga, PermissionChecker.PUB))));
     }
-    return desk.steer(id, wish, operator, reason);
+    return admin.steer(id, wish, operator, reason);
   }
 
   @Override
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
     permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);
-    return desk.topicsOf(body, systemFlag);
+    return admin.topicsOf(body, systemFlag);
   }
 
   @Override
   public List<SharedStep> sharedSteps() {
     requireViewRole();
     return permissionChecker.filterAllowed(
-        desk.sharedSteps(),
+        admin.sharedSteps(),
         it -> permissionChecker.denial(Resource.topic(it.step()), PermissionChecker.READ));
   }
 
@@ -127,9 +128,9 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   public Optional<Report> report(String saga, String key, Duration wait) {
     permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);
     permissionChecker.requireTopic(saga + "-ended", PermissionChecker.PUB);
-    Optional<Report> report = permitted(desk.report(saga, key, Duration.ZERO));
+    Optional<Report> report = permitted(admin.report(saga, key, Duration.ZERO));
     boolean ended = report.filter(it -> !it.entry().status().isOpen()).isPresent();
-    return ended || !wait.isPositive() ? report : permitted(desk.report(saga, key, wait));
+    return ended || !wait.isPositive() ? report : permitted(admin.report(saga, key, wait));
   }
 
   private Optional<Report> permitted(Optional<Report> report) {
@@ -143,7 +144,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   @Override
   public Cancellation cancel(String saga, String key, String reason) {
     return report(saga, key, Duration.ZERO).isPresent()
-        ? desk.cancel(saga, key, reason)
+        ? admin.cancel(saga, key, reason)
         : Cancellation.NOT_FOUND;
   }
 

@@ -30,7 +30,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String REPLIES = "_REPLY_TOPIC";
 
-  /** Runs the checks that have to read the store. */
+  /** Runs the permission checks that read the store, which must not block an event loop. */
   static final Executor BLOCKING_EXECUTOR = task -> Thread.ofVirtual().name("rights-").start(task);
 
   @Override
@@ -108,7 +108,10 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
-  /** A role alone is not sufficient, because every manual send by an operator must be audited. */
+  /**
+   * Requires the Pub permission. An operator role is not sufficient here, because a send that only
+   * a role allows must be audited, and this call writes no audit record.
+   */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return PermissionChecker.checkThenCall(
@@ -116,7 +119,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
         () -> broker.sending().sendOnce(request, key.ownedBy(permissionChecker.user().name())));
   }
 
-  /** As with {@link #sendOnce}, a role alone is not sufficient. */
+  /** Requires the Pub permission. As in {@link #sendOnce}, an operator role is not sufficient. */
   @Override
   public RepeatableSends repeatable() {
     return new RepeatableSends() {
@@ -251,8 +254,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   /**
-   * A position always refers to the same message, so the message checked here is the one that is
-   * sent back.
+   * Throws unless the caller may consume the message that it sends back. A store position always
+   * refers to the same message, so the message cannot change after this check.
    */
   private void requireToConsume(SendBackRequest request) {
     Optional<Message> found = broker.offsets().at(request.position());

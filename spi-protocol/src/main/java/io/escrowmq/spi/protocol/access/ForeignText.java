@@ -3,8 +3,8 @@ package io.escrowmq.spi.protocol.access;
 import java.util.regex.Pattern;
 
 /**
- * Sanitizes names and reasons from a peer before they are written to a log or an error message.
- * Stateless.
+ * Sanitizes untrusted text, such as names and reasons from a client, before that text is written to
+ * a log or an error message. Stateless.
  */
 public final class ForeignText {
 

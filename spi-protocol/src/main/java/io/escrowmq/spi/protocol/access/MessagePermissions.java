@@ -34,7 +34,7 @@ final class MessagePermissions {
   private final Set<Action> anyOf;
   private final Map<CacheKey, Optional<String>> cache = new HashMap<>();
 
-  /** The inputs on which a result depends. */
+  /** The topic and origin topics of a message, which alone determine the result of a check. */
   private record CacheKey(String topic, List<String> origins) {}
 
   MessagePermissions(Principal user, InetAddress from, Set<Action> anyOf) {
@@ -116,7 +116,10 @@ final class MessagePermissions {
         .findFirst();
   }
 
-  /** Denying a group also denies its dead letters. A retry topic already maps to its group. */
+  /**
+   * For a dead-letter topic, returns the permission on its consumer group, because an entry that
+   * denies a group also denies the group's dead letters. Empty for any other topic.
+   */
   private Optional<Need> ofGroup(String topic) {
     return MessageOrigin.groupOfLetters(topic).map(it -> new Need(Resource.group(it), anyOf));
   }

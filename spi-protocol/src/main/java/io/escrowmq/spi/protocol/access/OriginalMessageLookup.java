@@ -43,7 +43,10 @@ record OriginalMessageLookup(OffsetServices offsets, SendRequest sent, String to
     return MessageProperties.find(sent.propertiesText(), name);
   }
 
-  /** Clients may give several messages the same id; the body then selects the message. */
+  /**
+   * Finds a message by its unique id. If several messages have that id, selects the one with the
+   * same body.
+   */
   private Optional<Message> byId(String id) {
     List<Message> found =
         offsets

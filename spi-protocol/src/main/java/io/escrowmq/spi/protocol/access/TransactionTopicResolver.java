@@ -22,7 +22,7 @@ record TransactionTopicResolver(BrokerServices broker) {
    * longer known.
    */
   List<String> of(String handle) {
-    return desk().find(handle).map(it -> of(it.entry())).orElse(List.of());
+    return admin().find(handle).map(it -> of(it.entry())).orElse(List.of());
   }
 
   List<String> of(TransactionEntry entry) {
@@ -42,7 +42,7 @@ record TransactionTopicResolver(BrokerServices broker) {
           .distinct()
           .toList();
     }
-    return desk().find(entry.handle()).stream()
+    return admin().find(entry.handle()).stream()
         .flatMap(found -> found.events().stream())
         .flatMap(TransactionTopicResolver::held)
         .distinct()
@@ -78,7 +78,7 @@ record TransactionTopicResolver(BrokerServices broker) {
     return end < 0 ? "" : queue.substring(0, end);
   }
 
-  private TransactionDesk desk() {
+  private TransactionDesk admin() {
     return broker.operations().transactionAdmin();
   }
 }

@@ -3,7 +3,10 @@ package io.escrowmq.spi.protocol.devices;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Cluster-wide information about the device broker. Thread-safe; may block. */
+/**
+ * Information about the one broker of a cluster that serves MQTT and CoAP clients (the device
+ * broker), available on every server. Thread-safe; may block.
+ */
 public interface DeviceCluster {
 
   /**

@@ -3,7 +3,10 @@ package io.escrowmq.spi.protocol.devices;
 import java.util.List;
 import java.util.Optional;
 
-/** Administration of device sessions and retained messages. Thread-safe and blocking. */
+/**
+ * The admin service for the sessions and retained messages of MQTT and CoAP clients. Thread-safe
+ * and blocking.
+ */
 public interface DeviceDesk {
 
   /** The maximum number of sessions per page. */
@@ -53,7 +56,8 @@ public interface DeviceDesk {
   /**
    * A retained message.
    *
-   * @param user the user whose share the message counts against; empty for none
+   * @param user the user against whose limit of retained messages this message counts; empty for
+   *     none
    * @param sinceMs when the message was published, in milliseconds since the epoch
    */
   record Retained(String path, String user, int sizeBytes, long sinceMs) {}

@@ -4,7 +4,10 @@ import io.escrowmq.spi.storage.Registration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The problems of devices that operators see in {@link DeviceDesk#troubles}. Thread-safe. */
+/**
+ * The registry through which a protocol adds warnings about its clients to {@link
+ * DeviceDesk#troubles}. Thread-safe.
+ */
 public interface DeviceProblems {
   /**
    * Adds a protocol's problems until the registration is closed.

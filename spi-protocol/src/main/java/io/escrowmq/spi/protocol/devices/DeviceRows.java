@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Tables whose names begin with {@value #PREFIX}. Thread-safe. */
+/**
+ * The key-value tables in which device protocols store their own state, such as MQTT sessions. The
+ * table names must begin with {@value #PREFIX}. Thread-safe.
+ */
 public interface DeviceRows {
 
   /** The prefix of these tables' names. */
@@ -52,7 +55,8 @@ public interface DeviceRows {
   }
 
   /**
-   * Relates the monotonic clock to the time during which a server had the store open.
+   * The offset that converts this process's monotonic clock to the store's total uptime, which
+   * continues across restarts.
    *
    * @param run a number that differs for each start of the broker
    * @param offsetMs the value to add to {@code TimeSource.steadyMs} in this run

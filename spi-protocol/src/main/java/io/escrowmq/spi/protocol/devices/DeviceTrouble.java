@@ -1,7 +1,8 @@
 package io.escrowmq.spi.protocol.devices;
 
 /**
- * A device problem that an operator should know about.
+ * A warning for operators about MQTT or CoAP clients, such as a duplicate client id or a nearly
+ * exhausted limit.
  *
  * @param user the session's user; empty if authentication is disabled or the subject is a topic
  * @param subject a client id, a topic or a setting

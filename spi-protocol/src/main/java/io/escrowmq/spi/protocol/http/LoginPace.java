@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Throttles failed logins. After several consecutive failures, each further attempt must wait for a
- * backoff that doubles up to a few seconds. Failures are counted per user name and address, so an
- * attacker can lock out neither the same user at another address nor other users at the same
- * address. The number of tracked pairs is bounded; the pair with the oldest failure is evicted
- * first. Thread-safe.
+ * A rate limiter for failed logins, against password guessing. After several consecutive failures,
+ * each further attempt must wait for a backoff that doubles up to a few seconds. Failures are
+ * counted per user name and address, so an attacker can lock out neither the same user at another
+ * address nor other users at the same address. The number of tracked pairs is bounded; the pair
+ * with the oldest failure is evicted first. Thread-safe.
  */
 public final class LoginPace {
 

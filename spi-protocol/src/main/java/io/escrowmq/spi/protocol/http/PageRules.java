@@ -7,10 +7,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects cross-site requests from browsers. A browser reports a request's origin in headers that a
- * page cannot change ({@code Sec-Fetch-Site}, {@code Origin}); other clients omit these headers and
- * are not affected. If authentication is disabled, the request must also use one of the server's
- * own host names; see {@link KnownHosts}.
+ * The protection of HTTP listeners against cross-site request forgery (CSRF). A browser reports a
+ * request's origin in headers that a page cannot change ({@code Sec-Fetch-Site}, {@code Origin});
+ * other clients omit these headers and are not affected. If authentication is disabled, the request
+ * must also use one of the server's own host names; see {@link KnownHosts}.
  *
  * @param hosts the server's host names
  * @param asksUsers whether authentication is required

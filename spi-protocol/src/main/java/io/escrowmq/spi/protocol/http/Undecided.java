@@ -3,7 +3,10 @@ package io.escrowmq.spi.protocol.http;
 import io.escrowmq.spi.protocol.JointServices.Ended;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 
-/** The reason why a client's decision did not change a transaction. The HTTP status is 409. */
+/**
+ * The body of the HTTP 409 response to a commit or rollback that was not applied, because it
+ * conflicts with an earlier decision or lists missing messages.
+ */
 public record Undecided(String code, String detail, String hint) {
 
   private static final String CONFLICT = "TRANSACTION_CONFLICT";

@@ -1,12 +1,14 @@
 package io.escrowmq.spi.protocol.jobs;
 
 /**
- * A table of a script whose messages are delivered to a destination.
+ * A sink of an SQL job: a table of the job's script whose rows are delivered to a web hook or a
+ * database.
  *
  * @param databaseTable the option {@code table-name}, or empty
  * @param answers the topic for the responses of an HTTP function, or empty
- * @param epoch the scope in which messages are deduplicated. A delivery gets a new epoch whenever a
- *     change of the job sets its offsets; all brokers store the same epoch
+ * @param epoch part of each message's deduplication key, so that a new epoch delivers messages
+ *     again. A delivery gets a new epoch whenever a change of the job sets its offsets; all brokers
+ *     store the same epoch
  */
 public record JobDelivery(
     String table,

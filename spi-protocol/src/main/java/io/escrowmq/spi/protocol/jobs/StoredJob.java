@@ -62,7 +62,7 @@ public record StoredJob(
         .toList();
   }
 
-  /** Returns a copy with another control. */
+  /** Returns a copy with another stopped, paused or failed state. */
   public StoredJob withControl(JobControl changed) {
     return new StoredJob(
         name,

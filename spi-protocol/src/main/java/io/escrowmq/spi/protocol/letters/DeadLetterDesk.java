@@ -6,7 +6,10 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
-/** Resends dead letters and records the resends. Blocking and thread-safe. */
+/**
+ * The admin service that resends (redrives) dead letters and records each resend. Blocking and
+ * thread-safe.
+ */
 public interface DeadLetterDesk {
 
   /** The maximum number of dead letters per request. */

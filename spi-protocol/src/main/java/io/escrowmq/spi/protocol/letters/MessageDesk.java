@@ -6,7 +6,10 @@ import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
 
-/** Message tracing for operators. Blocking and thread-safe. */
+/**
+ * The admin service for single messages: their consumption history, delayed messages and dead
+ * letters. Blocking and thread-safe.
+ */
 public interface MessageDesk {
 
   /**
@@ -59,7 +62,7 @@ public interface MessageDesk {
   }
 
   /**
-   * A past or scheduled event.
+   * A past or scheduled event in a message's consumption history.
    *
    * @param atMs milliseconds since the epoch
    * @param attempt the number of failed attempts up to that time

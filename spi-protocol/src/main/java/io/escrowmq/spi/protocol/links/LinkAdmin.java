@@ -12,7 +12,7 @@ public interface LinkAdmin {
   /** Returns one site, or empty if the broker does not know the site. */
   Optional<LinkStatus> find(String site);
 
-  /** Lists a site before its first connection. Grants no permission. Idempotent. */
+  /** Adds a site to {@link #list} before its first connection. Grants no permission. Idempotent. */
   void register(String site);
 
   /**
@@ -24,7 +24,8 @@ public interface LinkAdmin {
   void skip(String site, LinkStatus.QueueStatus queue);
 
   /**
-   * Restarts the queues whose source no longer matches the copied messages.
+   * Resumes the queues that stopped because the source's store was wiped or restored, and so no
+   * longer contains the messages that were copied.
    *
    * @param fromMs the store time at the source from which messages are copied
    * @return false if no queue of the site waits for this decision

@@ -41,7 +41,7 @@ public final class PushSubscription implements AutoCloseable {
   private boolean closed;
 
   /**
-   * The options of a subscription.
+   * The options of a push subscription: consumer group, topic, filter and lease.
    *
    * @param filter empty for all messages
    * @param ordered whether a queue's messages are delivered only after all earlier ones are

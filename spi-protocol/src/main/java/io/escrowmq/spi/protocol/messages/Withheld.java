@@ -10,9 +10,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A placeholder for a message that the caller may not see. The placeholder keeps only the message's
- * position and time, plus the reason, so that a caller browsing a queue can move past the message.
- * Stateless.
+ * Creates and recognizes redacted messages: placeholders for messages that the caller has no
+ * permission to read. The placeholder keeps only the message's position and time, plus the reason,
+ * so that a caller browsing a queue can move past the message. Stateless.
  */
 public final class Withheld {
 

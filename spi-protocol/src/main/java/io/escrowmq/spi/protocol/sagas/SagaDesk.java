@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Administration of one broker's sagas. Thread-safe; methods block unless stated otherwise. */
+/**
+ * The admin service for one broker's sagas: queries and operator actions. Thread-safe; methods
+ * block unless stated otherwise.
+ */
 public interface SagaDesk {
   /** The topic that receives saga starts and step replies ({@code docs/formats/sagas.md}). */
   String TOPIC = "EMQ_SAGA";

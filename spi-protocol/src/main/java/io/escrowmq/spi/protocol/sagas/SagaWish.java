@@ -1,7 +1,8 @@
 package io.escrowmq.spi.protocol.sagas;
 
 /**
- * An operator's action on a saga.
+ * An operator's manual action on a saga: a retry, a forced compensation, or a reply on behalf of a
+ * step.
  *
  * @param step the step that is answered manually; empty for other actions
  * @param answer the JSON reply for {@link Kind#DONE}; otherwise empty
@@ -11,9 +12,9 @@ public record SagaWish(Kind kind, String step, String answer) {
   public enum Kind {
     /** Immediately resends the requests that are waiting for a reply. */
     RETRY,
-    /** Withdraws a proposal. */
+    /** Withdraws an action that is waiting for approval by a second operator. */
     WITHDRAW,
-    /** Acts as if the saga's time limit had expired. */
+    /** Starts the compensation, as if the saga's time limit had expired. */
     TURN_BACK,
     /**
      * Reports success on behalf of a step that is {@link StepState#DOING} or {@link
@@ -27,7 +28,10 @@ public record SagaWish(Kind kind, String step, String answer) {
     /** Replies on behalf of a step that is being confirmed. */
     CONFIRMED;
 
-    /** Whether the four-eyes rule applies to this action. */
+    /**
+     * Whether this action affects the saga's outcome, and so needs a second operator under the
+     * four-eyes rule.
+     */
     public boolean decides() {
       return this != RETRY && this != WITHDRAW;
     }

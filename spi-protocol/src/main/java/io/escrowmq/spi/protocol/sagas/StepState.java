@@ -11,8 +11,8 @@ public enum StepState {
   /** The step's command was sent. */
   DOING,
   /**
-   * The pivot did not reply in time. Its service has been asked to report that the step is done, or
-   * else to block the step permanently.
+   * The pivot (the step that cannot be undone) did not reply in time. Its service has been asked to
+   * report that the step is done, or else to block the step permanently.
    */
   SETTLING,
   /** The step has taken effect. */

@@ -2,7 +2,10 @@ package io.escrowmq.spi.protocol.security;
 
 import java.util.Optional;
 
-/** Provides the users and their permissions. Thread-safe. */
+/**
+ * The authentication and authorization service, which provides the users and their ACLs.
+ * Thread-safe.
+ */
 public interface Authority {
 
   /**

@@ -3,13 +3,13 @@ package io.escrowmq.spi.protocol.security;
 import java.util.Set;
 
 /**
- * The permission that a request requires: any one of these actions on a resource.
+ * A required permission: the caller must be allowed at least one of these actions on a resource.
  *
  * @param anyOf never {@link Action#ALL}
  */
 public record Need(Resource resource, Set<Action> anyOf) {
 
-  /** One action on a resource. */
+  /** Creates the permission for exactly one action on a resource. */
   public Need(Resource resource, Action action) {
     this(resource, Set.of(action));
   }

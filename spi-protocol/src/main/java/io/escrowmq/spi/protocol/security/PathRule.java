@@ -31,7 +31,10 @@ record PathRule(PolicyEntry entry, List<String> levels) {
   /** The result of {@link #rank} for a path that the rule does not match. */
   static final int NO_MATCH = -1;
 
-  /** Whether the pattern needs a rule, because a comparison of names cannot evaluate it. */
+  /**
+   * Whether the pattern has MQTT wildcards or placeholders, and so must be compiled to a {@code
+   * PathRule} instead of being compared with resource names.
+   */
   static boolean isNeededFor(ResourcePattern pattern) {
     if (pattern.type() != ResourceType.TOPIC || pattern.match() == Match.ANY) {
       return false;
@@ -44,7 +47,10 @@ record PathRule(PolicyEntry entry, List<String> levels) {
         || levels.stream().skip(1).anyMatch(level -> PLACEHOLDER.matcher(level).find());
   }
 
-  /** In the first level only a whole level is a placeholder, because topic names may contain %. */
+  /**
+   * Whether the level is exactly {@code %u} or {@code %c}. Only this form counts as a placeholder
+   * in a path's first level, because topic names may contain {@code %}.
+   */
   static boolean isPlaceholder(String level) {
     return level.equals(USER) || level.equals(CLIENT);
   }

@@ -118,7 +118,10 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
         };
   }
 
-  /** A topic or device path also covers the paths below it. */
+  /**
+   * Whether the resource is a device path below this pattern's topic or path, which the pattern
+   * also covers.
+   */
   private boolean isAncestorOf(Resource resource) {
     return type == ResourceType.TOPIC
         && resource.name().startsWith(name)

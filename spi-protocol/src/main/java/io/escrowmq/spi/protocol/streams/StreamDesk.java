@@ -5,7 +5,10 @@ import io.escrowmq.stream.coordinator.TaskName;
 import java.util.List;
 import java.util.Optional;
 
-/** Administration of one broker's stream applications. Thread-safe and blocking. */
+/**
+ * The admin service for one broker's stream applications: status, resuming failed tasks, and reset.
+ * Thread-safe and blocking.
+ */
 public interface StreamDesk {
   /** Lists the applications in name order. */
   List<StreamApplication> list();

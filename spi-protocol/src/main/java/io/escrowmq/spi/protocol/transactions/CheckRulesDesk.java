@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Administration of the rules for when and how often undecided transactions are checked back. For
- * each field, a topic's rule overrides the producer group's rule, which overrides the cluster's.
- * Blocking and thread-safe. A value out of range causes a {@link
+ * The admin service for the rules that determine when and how often undecided transactions are
+ * checked back. For each field, a topic's rule overrides the producer group's rule, which overrides
+ * the cluster's. Blocking and thread-safe. A value out of range causes a {@link
  * io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
 public interface CheckRulesDesk {

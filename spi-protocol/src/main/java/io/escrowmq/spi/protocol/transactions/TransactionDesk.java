@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Transaction queries and manual decisions for operators. Handles are 32 hexadecimal digits.
- * Blocking and thread-safe. Invalid input causes a {@link io.escrowmq.spi.protocol.BrokerException}
- * with {@code INVALID_PARAMETER}.
+ * The admin service with which operators query transactions, and commit or roll them back manually.
+ * Handles are 32 hexadecimal digits. Blocking and thread-safe. Invalid input causes a {@link
+ * io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
 public interface TransactionDesk {
 
@@ -143,7 +143,7 @@ public interface TransactionDesk {
       long atMs,
       long untilMs) {}
 
-  /** The result of a manual decision. */
+  /** The result of an operator's request to commit or roll back a transaction. */
   sealed interface Verdict {
 
     /** The transaction has this decision, from this call or an earlier one. */

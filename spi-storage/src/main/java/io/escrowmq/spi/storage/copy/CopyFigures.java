@@ -1,7 +1,7 @@
 package io.escrowmq.spi.storage.copy;
 
 /**
- * The amount of data copied or compared.
+ * The statistics of a copy or comparison of two stores: how much data of each kind was processed.
  *
  * @param queues the queues whose next offset is not 0
  * @param messages the visible messages

@@ -20,7 +20,7 @@ public final class Preconditions {
 
   private Preconditions() {}
 
-  /** The store state that preconditions read. */
+  /** The engine's view of the rows and holds against which preconditions are evaluated. */
   public interface Known {
 
     /** Returns the row, if it exists. The value is needed only for the lease table. */

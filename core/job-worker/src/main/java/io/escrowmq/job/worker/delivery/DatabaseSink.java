@@ -206,8 +206,8 @@ public final class DatabaseSink implements DeliverySink {
   }
 
   /**
-   * The SQLSTATE classes 22 and 23 are errors in data and violated constraints; P0001 and 45000
-   * come from triggers.
+   * Classifies a failure as a rejected message or as an outage. Rejections are the SQLSTATE classes
+   * 22 (invalid data) and 23 (violated constraint), and P0001 and 45000, which triggers raise.
    */
   private static DeliveryException classify(Exception failure) {
     if (failure instanceof DeliveryException known) {

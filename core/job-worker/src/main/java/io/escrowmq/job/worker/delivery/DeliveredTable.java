@@ -10,13 +10,19 @@ import io.escrowmq.streams.runtime.responses.BodyDecompressor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A table with the option {@code deliver-to}, in its compiled script. */
+/**
+ * A table of an SQL job whose rows are delivered to a web hook or database (the option {@code
+ * deliver-to}), together with the compiled script that declares the table.
+ */
 public record DeliveredTable(String job, JobDelivery delivery, CompiledScript script) {
   String group() {
     return delivery.group(job);
   }
 
-  /** Returns the key under which a message takes effect once. Its form must not change. */
+  /**
+   * Returns the key by which repeated deliveries of a message are detected. The keys are stored, so
+   * their format must not change.
+   */
   String deduplicationKey(Received message) {
     return delivery.epoch() == 0 ? message.id() : delivery.epoch() + ":" + message.id();
   }
@@ -41,7 +47,10 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
     }
   }
 
-  /** Rejects a message that does not fit the table, unless the job itself writes the topic. */
+  /**
+   * Rejects a message whose body does not match the table's columns. The check is skipped if the
+   * job itself writes the table's topic.
+   */
   void checkForeignMessage(byte[] body) {
     if (!output().written()) {
       var _ = values(body);

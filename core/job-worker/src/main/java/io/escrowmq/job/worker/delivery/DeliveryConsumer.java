@@ -27,8 +27,8 @@ public final class DeliveryConsumer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeliveryConsumer.class);
 
   /**
-   * The POP lease, which determines how long the messages of a killed worker wait for redelivery. A
-   * consumer that reads by queue would keep its queue locks for a minute.
+   * The POP lease, which determines how long the messages of a killed worker wait for redelivery.
+   * POP is used because the queue locks of a killed pull consumer would last a whole minute.
    */
   private static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -150,7 +150,10 @@ public final class DeliveryConsumer implements AutoCloseable {
     return onError == OnPoison.SKIP ? Verdict.done() : Verdict.deadLetter();
   }
 
-  /** The backoff equals the time since the first failure, so it doubles with each attempt. */
+  /**
+   * Schedules another attempt. The backoff equals the time since the message's first failure, so
+   * the backoff doubles with each attempt.
+   */
   private Verdict retry(Received message, DeliveryException failure) {
     long nowMs = time.nowMs();
     PendingRetry previous = retries.get(message.id());

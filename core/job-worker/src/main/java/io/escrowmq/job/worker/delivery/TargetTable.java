@@ -49,7 +49,10 @@ record TargetTable(String statement, List<TargetColumn> columns) {
       };
     }
 
-    /** A column without a time zone gets the time in UTC. */
+    /**
+     * Converts a value to a statement argument. An {@link Instant} is written as UTC, also into a
+     * column without a time zone.
+     */
     Argument argument(@Nullable Object value) {
       boolean zoned = jdbcType == Types.TIMESTAMP_WITH_TIMEZONE || typeName.equals("timestamptz");
       Object bound =

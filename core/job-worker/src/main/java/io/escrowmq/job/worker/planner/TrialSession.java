@@ -25,7 +25,10 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A sample of messages, and the trial run on that sample. Not thread-safe. */
+/**
+ * The state of an operator's trial of an SQL script: a sample of stored messages, and the script
+ * running on that sample without writing any topic. Not thread-safe.
+ */
 final class TrialSession {
   private static final int MAX_MESSAGES = 100_000;
 
@@ -45,7 +48,10 @@ final class TrialSession {
   private int results;
   private long resultCharacters;
 
-  /** Returns false if a limit has been reached. */
+  /**
+   * Adds messages to the sample. Returns false if the sample has reached its limit of messages or
+   * bytes.
+   */
   boolean add(List<SampledMessage> more) {
     for (SampledMessage it : more) {
       // One message above the limit is allowed. The first sample includes that extra message only

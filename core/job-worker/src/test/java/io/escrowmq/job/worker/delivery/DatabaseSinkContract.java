@@ -120,7 +120,8 @@ abstract class DatabaseSinkContract {
                     "shop STRING, total DECIMAL(20,2)",
                     0,
                     "CREATE TABLE sales (shop STRING, n DECIMAL(20,2)); INSERT INTO revenue SELECT shop, MAX(n) FROM sales GROUP BY shop"),
-                database))
+                database,
+                TimeSource.system()))
         .hasMessageContaining("every intermediate result");
     handle.execute("drop table escrow_inbox");
     assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, TimeSource.system()))

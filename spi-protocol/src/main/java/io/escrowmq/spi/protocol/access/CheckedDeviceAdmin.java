@@ -12,18 +12,19 @@ import java.util.Optional;
  * Checks one caller's permissions on device sessions. Sessions expose names and statistics, never
  * messages.
  */
-record CheckedDevices(DeviceDesk desk, PermissionChecker permissionChecker) implements DeviceDesk {
+record CheckedDeviceAdmin(DeviceDesk admin, PermissionChecker permissionChecker)
+    implements DeviceDesk {
 
   @Override
   public Page list(Query query) {
     permissionChecker.requireCluster(PermissionChecker.LIST);
-    return desk.list(query);
+    return admin.list(query);
   }
 
   @Override
   public Optional<DeviceSession> find(String user, String clientId) {
     permissionChecker.requireCluster(PermissionChecker.LIST);
-    return desk.find(user, clientId);
+    return admin.find(user, clientId);
   }
 
   /**
@@ -39,19 +40,19 @@ record CheckedDevices(DeviceDesk desk, PermissionChecker permissionChecker) impl
                   + " topic, and an ACL entry denies the user access to some topics")
               .formatted(permissionChecker.user().name()));
     }
-    return permissionChecker.asAuthor(() -> desk.end(user, clientId));
+    return permissionChecker.asAuthor(() -> admin.end(user, clientId));
   }
 
   @Override
   public List<DeviceTrouble> troubles() {
     permissionChecker.requireCluster(PermissionChecker.LIST);
-    return desk.troubles();
+    return admin.troubles();
   }
 
   @Override
   public RetainedPage listRetained(String filter, String after, int limit) {
     permissionChecker.requireCluster(PermissionChecker.LIST);
-    return desk.listRetained(filter, after, limit);
+    return admin.listRetained(filter, after, limit);
   }
 
   /**
@@ -66,6 +67,6 @@ record CheckedDevices(DeviceDesk desk, PermissionChecker permissionChecker) impl
           "user %s may not delete retained messages: an ACL entry denies the user access to some topics"
               .formatted(permissionChecker.user().name()));
     }
-    return permissionChecker.asAuthor(() -> desk.deleteRetained(filter));
+    return permissionChecker.asAuthor(() -> admin.deleteRetained(filter));
   }
 }

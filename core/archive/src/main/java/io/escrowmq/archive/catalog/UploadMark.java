@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
  * @param endOffset the first offset that is not uploaded
  * @param lastStoreMs the store time of the message before that offset
  */
-public record QueueMark(long endOffset, long lastStoreMs) {
+public record UploadMark(long endOffset, long lastStoreMs) {
 
-  static final QueueMark NONE = new QueueMark(0, Long.MIN_VALUE);
+  static final UploadMark NONE = new UploadMark(0, Long.MIN_VALUE);
 
-  static void write(Map<Integer, QueueMark> marks, ByteWriter out) {
+  static void write(Map<Integer, UploadMark> marks, ByteWriter out) {
     out.list(
         new TreeMap<>(marks).entrySet(),
         (it, to) ->
@@ -25,9 +25,9 @@ public record QueueMark(long endOffset, long lastStoreMs) {
                 .number(it.getValue().lastStoreMs));
   }
 
-  static Map<Integer, QueueMark> read(ByteReader in) {
+  static Map<Integer, UploadMark> read(ByteReader in) {
     return in
-        .list(it -> Map.entry((int) it.number(), new QueueMark(it.number(), it.number())))
+        .list(it -> Map.entry((int) it.number(), new UploadMark(it.number(), it.number())))
         .stream()
         .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
   }

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecker permissionChecker)
+record CheckedMessageAdmin(
+    BrokerServices broker, MessageDesk admin, PermissionChecker permissionChecker)
     implements MessageDesk {
 
   @Override
   public List<Course> courses(Message message) {
     permissionChecker.requireMessage(message, PermissionChecker.GET);
-    return desk.courses(message);
+    return admin.courses(message);
   }
 
   @Override
@@ -27,7 +28,7 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
     } else {
       permissionChecker.requireCluster(PermissionChecker.GET);
     }
-    DelayedPage page = desk.delayed(topic, cursor, limit);
+    DelayedPage page = admin.delayed(topic, cursor, limit);
     MessagePermissions permissions = permissionChecker.messages(PermissionChecker.GET);
     List<DelayedMessage> allowed =
         permissionChecker.filterAllowed(
@@ -39,12 +40,12 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
   public List<Message> recallable(String recallHandle) {
     permissionChecker.requireCluster(PermissionChecker.GET);
     return permissionChecker.filterAllowed(
-        desk.recallable(recallHandle), permissionChecker.messages(PermissionChecker.GET)::refusal);
+        admin.recallable(recallHandle), permissionChecker.messages(PermissionChecker.GET)::refusal);
   }
 
   @Override
   public DeadLetterDesk deadLetters() {
-    return new CheckedDeadLetters(broker.offsets(), desk.deadLetters(), permissionChecker);
+    return new CheckedDeadLetters(broker.offsets(), admin.deadLetters(), permissionChecker);
   }
 
   /**
@@ -52,25 +53,25 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
    * the group's dead letters, unless an entry denies reading them or sending to their topics.
    */
   private record CheckedDeadLetters(
-      OffsetServices offsets, DeadLetterDesk desk, PermissionChecker permissionChecker)
+      OffsetServices offsets, DeadLetterDesk admin, PermissionChecker permissionChecker)
       implements DeadLetterDesk {
 
     @Override
     public Map<Long, Resend> resends(QueueId letters, List<Long> offsets) {
       permissionChecker.requireTopic(letters.topic(), PermissionChecker.DESCRIBE);
-      return desk.resends(letters, offsets);
+      return admin.resends(letters, offsets);
     }
 
     @Override
     public Open open(QueueId letters, long fromOffset, long endOffset) {
       permissionChecker.requireTopic(letters.topic(), PermissionChecker.DESCRIBE);
-      return desk.open(letters, fromOffset, endOffset);
+      return admin.open(letters, fromOffset, endOffset);
     }
 
     @Override
     public Target target(String consumerGroup) {
       permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
-      return desk.target(consumerGroup);
+      return admin.target(consumerGroup);
     }
 
     @Override
@@ -79,13 +80,13 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
       if (permissionChecker.hasDeniedTopics()) {
         order.letters().forEach(letter -> requireToSend(order.consumerGroup(), letter));
       }
-      return desk.resend(order);
+      return admin.resend(order);
     }
 
     @Override
     public void consumed(String consumerGroup, Letter letter, String operator) {
       permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
-      desk.consumed(consumerGroup, letter, operator);
+      admin.consumed(consumerGroup, letter, operator);
     }
 
     private void requireToSend(String group, Letter letter) {

@@ -15,19 +15,19 @@ import java.util.stream.Stream;
  * Checks one operator's permissions on stream applications. An ACL entry that denies an input topic
  * also denies access to the application, because the error of a parked task may quote the input.
  */
-record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
+record CheckedStreamAdmin(StreamDesk admin, PermissionChecker permissionChecker)
     implements StreamDesk {
 
   @Override
   public List<StreamApplication> list() {
     permissionChecker.requireRole(Role.LOOK, "view stream applications");
-    return permissionChecker.filterAllowed(desk.list(), it -> denial(it, PermissionChecker.READ));
+    return permissionChecker.filterAllowed(admin.list(), it -> denial(it, PermissionChecker.READ));
   }
 
   @Override
   public Optional<StreamApplication> find(String application) {
     permissionChecker.requireRole(Role.LOOK, "view stream applications");
-    Optional<StreamApplication> found = desk.find(application);
+    Optional<StreamApplication> found = admin.find(application);
     permissionChecker.throwIfRejected(found.flatMap(it -> denial(it, PermissionChecker.READ)));
     return found;
   }
@@ -35,19 +35,19 @@ record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
   @Override
   public List<TaskName> resume(String application, String task, boolean skip) {
     requireToChange(application, "resume tasks of stream applications");
-    return permissionChecker.asAuthor(() -> desk.resume(application, task, skip));
+    return permissionChecker.asAuthor(() -> admin.resume(application, task, skip));
   }
 
   @Override
   public boolean reset(String application) {
     requireToChange(application, "reset stream applications");
-    return permissionChecker.asAuthor(() -> desk.reset(application));
+    return permissionChecker.asAuthor(() -> admin.reset(application));
   }
 
   private void requireToChange(String application, String operation) {
     permissionChecker.requireRole(Role.OPERATE, operation);
     permissionChecker.throwIfRejected(
-        desk.find(application).flatMap(it -> denial(it, PermissionChecker.SUB_OR_UPDATE)));
+        admin.find(application).flatMap(it -> denial(it, PermissionChecker.SUB_OR_UPDATE)));
   }
 
   private Optional<String> denial(StreamApplication application, Set<Action> anyOf) {

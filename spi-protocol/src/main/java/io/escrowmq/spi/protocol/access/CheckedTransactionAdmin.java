@@ -19,8 +19,8 @@ import java.util.function.Function;
  * Checks one caller's permissions on transaction queries and manual decisions. These require an
  * operator role and exclude denied topics.
  */
-record CheckedTransactionDesk(
-    BrokerServices broker, TransactionDesk desk, PermissionChecker permissionChecker)
+record CheckedTransactionAdmin(
+    BrokerServices broker, TransactionDesk admin, PermissionChecker permissionChecker)
     implements TransactionDesk {
 
   private static final String MULTI_MESSAGE_TOPIC = JointServices.TOPIC;
@@ -61,14 +61,14 @@ record CheckedTransactionDesk(
   @Override
   public Page list(Query query) {
     requireViewRole();
-    Page page = desk.list(query);
+    Page page = admin.list(query);
     return new Page(allowed(page.entries(), topics()::of), page.cursor());
   }
 
   @Override
   public Optional<Details> find(String handle) {
     requireViewRole();
-    Optional<Details> found = desk.find(handle);
+    Optional<Details> found = admin.find(handle);
     if (found.isPresent() && permissionChecker.hasDeniedTopics()) {
       List<String> topics = topics().of(found.get().entry());
       permissionChecker.throwIfRejected(
@@ -80,7 +80,7 @@ record CheckedTransactionDesk(
   @Override
   public Trail trail(TrailQuery query) {
     requireViewRole();
-    Trail trail = desk.trail(query);
+    Trail trail = admin.trail(query);
     return new Trail(allowed(trail.events(), topics()::of), trail.complete(), trail.cursor());
   }
 
@@ -88,31 +88,34 @@ record CheckedTransactionDesk(
   public Verdict decide(
       String handle, TransactionEntry.Decision decision, String operator, String reason) {
     requireToSettle(handle);
-    return desk.decide(handle, decision, operator, reason);
+    return admin.decide(handle, decision, operator, reason);
   }
 
   @Override
   public boolean rearm(String handle, String operator, String reason) {
     requireToSettle(handle);
-    return desk.rearm(handle, operator, reason);
+    return admin.rearm(handle, operator, reason);
   }
 
   @Override
   public boolean withdraw(String handle, String operator, String reason) {
     requireToSettle(handle);
-    return desk.withdraw(handle, operator, reason);
+    return admin.withdraw(handle, operator, reason);
   }
 
   @Override
   public TransactionContents contents() {
-    TransactionContents contents = desk.contents();
+    TransactionContents contents = admin.contents();
     return (handle, from, limit) -> {
       requireViewRole();
       return contents.of(handle, from, limit).stream().map(this::asReadable).toList();
     };
   }
 
-  /** Removes the message from the part unless the caller may read the destination topic. */
+  /**
+   * Hides the contents of one message of a transaction unless the caller may read the message's
+   * topic.
+   */
   private Part asReadable(Part part) {
     boolean readable =
         permissionChecker.allows(
@@ -124,17 +127,17 @@ record CheckedTransactionDesk(
 
   @Override
   public PullChecks pullChecks() {
-    return new CheckedPullChecks(broker, desk, permissionChecker);
+    return new CheckedPullChecks(broker, admin, permissionChecker);
   }
 
   @Override
   public CheckRulesDesk rules() {
-    return new CheckedCheckBackRules(desk.rules(), permissionChecker);
+    return new CheckedCheckBackRules(admin.rules(), permissionChecker);
   }
 
   @Override
   public List<Proposal> proposals() {
     requireViewRole();
-    return allowed(desk.proposals(), proposal -> topics().of(proposal.handle()));
+    return allowed(admin.proposals(), proposal -> topics().of(proposal.handle()));
   }
 }

@@ -15,31 +15,35 @@ import java.util.Optional;
  * @param generation part of each object's name; random, and new after each takeover
  * @param owner false in a restored or copied store, which must not change the bucket
  */
-public record StoreRow(String archiveId, int generation, boolean owner) {
+public record ArchiveIdentityRow(String archiveId, int generation, boolean owner) {
 
   static final String TABLE = "archive";
 
   private static final Bytes KEY = Bytes.utf8("store");
 
   /** Returns empty if the store has never had an archive. */
-  public static Optional<StoreRow> read(Tables tables) {
+  public static Optional<ArchiveIdentityRow> read(Tables tables) {
     return tables
         .get(TABLE, KEY)
         .map(row -> {
           ByteReader in =
               ByteReader.ofRow("the archive's identity", row.value().toArray()).version(1);
-          return new StoreRow(in.text(), in.int32(), in.bool());
+          return new ArchiveIdentityRow(in.text(), in.int32(), in.bool());
         });
   }
 
-  /** Marks a restored or copied store, if the store has an archive. Blocks. */
+  /**
+   * Records in a restored or copied store that it does not own its archive, and so must not write
+   * to the bucket. Does nothing if the store has no archive. Blocks.
+   */
   public static void markAsCopy(Storage copy) {
     copyMark(copy.tables()).ifPresent(mark -> ArchiveCatalog.write(copy, List.of(mark)));
   }
 
   /** Returns the mutation that {@link #markAsCopy} writes. */
   public static Optional<Mutation> copyMark(Tables tables) {
-    return read(tables).map(row -> new StoreRow(row.archiveId, row.generation, false).put());
+    return read(tables)
+        .map(row -> new ArchiveIdentityRow(row.archiveId, row.generation, false).put());
   }
 
   Mutation put() {
