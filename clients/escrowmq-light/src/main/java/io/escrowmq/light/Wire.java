@@ -252,14 +252,6 @@ public final class Wire {
     clientContext.topicRouteCache().refresh(topic);
   }
 
-  /**
-   * Returns the index of the queue for an ordering key, given the number of writable queues on all
-   * brokers.
-   */
-  public static int queueIndexOf(String orderingKey, int queues) {
-    return PublishedRoute.queueIndexOf(orderingKey, queues);
-  }
-
   /** Returns a new unique message id. */
   public String newId() {
     return clientContext.idGenerator().next();

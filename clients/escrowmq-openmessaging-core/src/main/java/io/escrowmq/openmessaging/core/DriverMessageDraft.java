@@ -106,10 +106,13 @@ public final class DriverMessageDraft {
           "the message is addressed to partition %s, but the queue has only %s, numbered from 0"
               .formatted(partition, partitions));
     }
-    return partition >= 0
-        ? partition
-        : Wire.queueIndexOf(
-            Objects.requireNonNull(property(PropertyCodec.ORDERING_KEY)), partitions);
+    if (partition >= 0) {
+      return partition;
+    }
+    // Other clients use abs(hash % partitions). The drivers must keep floorMod: a key that moved to
+    // another partition in an upgrade would lose its order.
+    String key = Objects.requireNonNull(property(PropertyCodec.ORDERING_KEY));
+    return Math.floorMod(key.hashCode(), partitions);
   }
 
   /** Returns the message id, generating one if it is not set. */
