@@ -95,8 +95,7 @@ public final class DriverMessageDraft {
   }
 
   /**
-   * Returns the message's partition, given the partition count. An ordering key selects the same
-   * partition as in the light client and the broker. Must not be called if {@link
+   * Returns the message's partition, given the partition count. Must not be called if {@link
    * #isForAnyPartition}.
    */
   int selectPartition(int partitions) {
