@@ -130,6 +130,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Without its dependencies: the libraries for applications have their own rules. -->
+      <groupId>io.escrowmq</groupId>
+      <artifactId>job-worker</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-check</artifactId>
       <version>${project.version}</version>

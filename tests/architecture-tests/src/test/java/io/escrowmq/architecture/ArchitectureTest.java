@@ -19,8 +19,6 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import com.tngtech.archunit.core.importer.Locations;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
@@ -28,7 +26,6 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,21 +73,7 @@ final class ArchitectureTest {
           .withImportOption(location -> !location.contains(GENERATED))
           // Links use the frame codec of this client library, which has its own rules.
           .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
-          .importLocations(serverLocations());
-
-  /**
-   * The SQL job worker is a separate program, so its classes are not on the server's class path.
-   */
-  private static Set<Location> serverLocations() {
-    Set<Location> locations = new HashSet<>(Locations.ofPackage("io.escrowmq"));
-    locations.add(
-        Location.of(
-            Repository.ROOT
-                .resolve("core/job-worker/target/classes")
-                .toAbsolutePath()
-                .normalize()));
-    return locations;
-  }
+          .importPackages("io.escrowmq");
 
   /** A module whose classes are not imported would follow every other rule. */
   @Test
