@@ -28,9 +28,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies checkpoints of the views on a full disk. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "writes to /dev/full")
 class FullCheckpointTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

@@ -32,6 +32,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Verifies opening and closing, and that no native objects leak. */
 class LifeCycleTest extends StorageContract {
@@ -42,6 +44,7 @@ class LifeCycleTest extends StorageContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
   void everyNativeObjectIsClosedHoweverOftenAStoreIsOpened() throws IOException {
     for (int round = 0; round < 20; round++) {
       RocksDbDatabase database = database();
@@ -56,6 +59,7 @@ class LifeCycleTest extends StorageContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
   void theNativeLibraryLeavesNoFileBehind() throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     String mine;
