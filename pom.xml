@@ -190,6 +190,8 @@
     <!-- Replaying the saved inputs of a fuzz target needs no instrumentation, which costs 6 processor seconds in each JVM. -->
     <test.fuzz-hooks>false</test.fuzz-hooks>
     <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
+    <!-- Tests create files with non-ASCII names, for which Java needs a UTF-8 locale. -->
+    <test.locale>C.UTF-8</test.locale>
     <test.time-limit>10 m</test.time-limit>
     <test.module-seconds>2400</test.module-seconds>
     <!--
@@ -727,6 +729,9 @@
               <include>**/*Test.java</include>
             </includes>
             <argLine>${test.jvm-args}</argLine>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>child-process | ${test.excluded-groups}</excludedGroups>
@@ -758,6 +763,9 @@
           <configuration>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <argLine>${test.jvm-args}</argLine>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
@@ -1124,6 +1132,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>macos</id>
+      <activation>
+        <os>
+          <family>mac</family>
+        </os>
+      </activation>
+      <properties>
+        <test.locale>en_US.UTF-8</test.locale>
+      </properties>
     </profile>
     <profile>
       <id>fuzz</id>
