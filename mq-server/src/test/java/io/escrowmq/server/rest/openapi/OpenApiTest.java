@@ -24,10 +24,11 @@ final class OpenApiTest {
                 .writerWithDefaultPrettyPrinter()
                 .writeValueAsString(ApiDescription.document())
             + "\n";
-    Path actual = Path.of("target", "openapi.json");
-    Files.writeString(actual, now);
+    if (Boolean.getBoolean("escrowmq.docs.update")) {
+      Files.writeString(FILE, now);
+    }
     assertThat(Files.exists(FILE) ? Files.readString(FILE) : "")
-        .as("%s is out of date: copy %s over it", FILE, actual)
+        .as("run this test with -Descrowmq.docs.update=true to write %s", FILE)
         .isEqualTo(now);
   }
 }
