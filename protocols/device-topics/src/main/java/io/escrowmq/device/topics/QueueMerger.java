@@ -53,7 +53,10 @@ final class QueueMerger {
   private final class QueueReader {
     private final int queue;
 
-    /** The end offsets of the page, which all its readers share. */
+    /**
+     * For each queue, the offset after the last message taken into the page. All readers of the
+     * page share this object.
+     */
     private final QueueOffsets end;
 
     private final Deque<Message> buffer = new ArrayDeque<>(0);
@@ -61,7 +64,9 @@ final class QueueMerger {
     private long sequence;
     private long position;
 
-    /** Whether compaction has removed all messages between the last read offset and the limit. */
+    /**
+     * Whether compaction has removed all messages between the last read offset and {@code until}.
+     */
     private boolean exhausted;
 
     QueueReader(int queue, QueueOffsets end) {
@@ -89,7 +94,10 @@ final class QueueMerger {
       return batch;
     }
 
-    /** Returns the first offset that retention has not deleted, and buffers messages from there. */
+    /**
+     * Returns the first offset, at or after {@code from}, that retention has not deleted, and
+     * buffers messages from there.
+     */
     long open(long from) {
       long offset = from;
       while (offset < until.get(queue) && buffer.isEmpty() && !exhausted) {

@@ -37,8 +37,8 @@ final class ReadySessions {
   private final Set<ConnectedSession> waitingForMemory = new LinkedHashSet<>();
 
   /**
-   * Sessions whose retained messages wait for older messages. They are woken after the next read of
-   * the queues.
+   * Sessions that must be sent older messages from the queues before their retained messages. These
+   * sessions are woken after the next read of the queues.
    */
   final Set<ConnectedSession> awaitingReaders = new LinkedHashSet<>();
 
@@ -68,7 +68,7 @@ final class ReadySessions {
     return !throttled.isEmpty() && throttled.getOrDefault(session, Set.of()).contains(topic);
   }
 
-  /** Wakes the sessions that wait for a tick. */
+  /** Wakes the {@code polling} sessions, and lets throttled sessions check their quotas again. */
   void onTick() {
     throttled.clear();
     woken.addAll(drainAttached(polling));
@@ -93,8 +93,8 @@ final class ReadySessions {
   }
 
   /**
-   * Adjusts the size of the messages that wait for session state to become durable; the argument
-   * may be negative.
+   * Adds {@code bytes} to the total size of the messages that wait for session state to become
+   * durable; the argument may be negative.
    */
   void countWaiting(int bytes) {
     waitingBytes += bytes;

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Sends the retained messages of new subscriptions: after the messages that were waiting for the
- * session, and before all later messages. Confined to the session event loop.
+ * Sends the retained messages of new subscriptions: after the messages that were already queued for
+ * the session when it subscribed, and before all later messages. Confined to the session event
+ * loop.
  */
 record RetainedMessageSender(
     SessionContext sessionContext,
@@ -72,8 +73,8 @@ record RetainedMessageSender(
   private void deliver(ActiveSubscription subscription, String path, Message retained) {
     PublishedMessage message = DeviceMessageCodec.of(retained, path);
     if (!isDeliveredFromQueue(message, subscription)) {
-      // The digest is computed only for a persistent session, because only a redelivery on a later
-      // connection needs it.
+      // The digest that identifies this version of the retained message is needed only for a
+      // redelivery on a later connection, so only a persistent session computes it.
       SessionRow.RetainedAt source =
           subscription.session.identity.stored()
               ? SessionRow.RetainedAt.of(path, retained)
@@ -87,7 +88,8 @@ record RetainedMessageSender(
   /**
    * Returns whether a retained message can be skipped, because it was published after the
    * subscription began and so reaches the client from its queue. A message with a timestamp in the
-   * future is not skipped, because the clock was wrong.
+   * future is not skipped: the clock was wrong, so the timestamp does not show when the message was
+   * published.
    */
   private boolean isDeliveredFromQueue(PublishedMessage message, ActiveSubscription subscription) {
     return Math.min(message.deviceMessage().qos(), subscription.filter.qos()) > 0

@@ -141,7 +141,8 @@ record SessionAdminView(SessionContext sessionContext, SessionEventLoop sessionE
           SessionKey key = new SessionKey(user, clientId);
           boolean found = sessionRegistry().find(key) != null;
           if (found) {
-            // The audit record is written first, so that no session is removed without one.
+            // The audit record is written first, so that no session is removed without an audit
+            // record.
             sessionContext.sessionWriter().put(record);
             boolean _ =
                 sessionEventLoop.sessionLifecycle.end(

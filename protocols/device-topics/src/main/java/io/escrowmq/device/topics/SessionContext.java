@@ -108,7 +108,10 @@ record SessionContext(
     return publish(clientIdentity, publisher, message, rows, services::publish);
   }
 
-  /** Stores a message through the given buffer. */
+  /**
+   * Stores a message through {@code target}, which may combine the message with others in one
+   * write.
+   */
   CompletionStage<Boolean> publish(
       ClientIdentity clientIdentity,
       long publisher,

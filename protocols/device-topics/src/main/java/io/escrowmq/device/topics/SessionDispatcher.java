@@ -107,8 +107,9 @@ final class SessionDispatcher {
   }
 
   /**
-   * Returns whether the user's credentials are still valid, and disconnects the client if not. A
-   * user whose secret has changed must log in again, and must not miss messages meanwhile.
+   * Returns whether the user's credentials are still valid, and disconnects the client if not. Call
+   * before a delivery: with invalid credentials, the permission check would skip messages that the
+   * client should receive after its next login.
    */
   boolean checkCredentials(ConnectedSession session) {
     boolean known = sessionContext.rights().isKnown(session.identity.clientIdentity().caller());
@@ -313,8 +314,8 @@ final class SessionDispatcher {
         && mayRead(session, it.path())) {
       CatchUpCursor catchUpCursor = session.catchUpCursors.get(it.topic());
       if (catchUpCursor != null) {
-        // Older messages of the path may be waiting, so the replacement is delivered from its
-        // queue.
+        // Older messages of the path may be queued. To keep the order, the replacement is delivered
+        // from its queue, even with QoS 0.
         catchUpCursor.keptPaths.add(it.path());
         return;
       }

@@ -130,8 +130,8 @@ final class SessionEventLoop {
   }
 
   /**
-   * Delivers the oldest messages first: unacknowledged messages, then retained messages, then those
-   * of consumer groups and queues.
+   * Serves one session, oldest messages first: unacknowledged messages, then retained messages,
+   * then those of consumer groups and queues.
    */
   private void serve(ConnectedSession session) {
     try {

@@ -48,8 +48,8 @@ final class SessionFilters {
 
   /**
    * Records that the message at this offset must wait for the retained messages of a subscription.
-   * The backlogs of all subscriptions are told, because two subscriptions could otherwise deadlock,
-   * each waiting for a message that the other holds back.
+   * The backlogs of all subscriptions are told about this message, because two subscriptions could
+   * otherwise deadlock, each waiting for a message that the other holds back.
    */
   void onWaitingForRetained(QueueId queue, long offset) {
     for (ActiveSubscription subscription : sendingRetained) {

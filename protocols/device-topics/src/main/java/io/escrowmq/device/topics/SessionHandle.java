@@ -66,7 +66,7 @@ public final class SessionHandle {
     this.resumed = resumed;
   }
 
-  /** Returns whether the session existed before this connection. */
+  /** Returns whether this connection has resumed an existing session. */
   public boolean isResumed() {
     return resumed;
   }
@@ -182,8 +182,8 @@ public final class SessionHandle {
   }
 
   /**
-   * Adds filters, which receive every message that is stored after the response. Delivery to the
-   * client is paused until {@link #resumeDelivery}.
+   * Adds filters, which receive every message that is stored after the response to this request.
+   * Delivery to the client is paused until {@link #resumeDelivery}.
    *
    * @return one result for each request
    */
@@ -239,7 +239,7 @@ public final class SessionHandle {
         });
   }
 
-  /** Records that the client has acknowledged a QoS 1 message. */
+  /** Records that the client has acknowledged a QoS 1 message (PUBACK in MQTT). */
   public void acknowledged(int packetId) {
     enqueue(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
     // isAwaited is read after the task is queued, so that no wake-up is lost. If the event loop
@@ -250,7 +250,7 @@ public final class SessionHandle {
   }
 
   /**
-   * Records that the client has received a QoS 2 message.
+   * Records that the client has received a QoS 2 message (PUBREC in MQTT).
    *
    * @param accepted false if the client rejects the message and expects no release
    */
@@ -264,7 +264,7 @@ public final class SessionHandle {
     });
   }
 
-  /** Records that the client has released the packet id of a QoS 2 message. */
+  /** Records that the client has released the packet id of a QoS 2 message (PUBCOMP in MQTT). */
   public void completed(int packetId) {
     submit(() -> sessionEventLoop.sessionDispatcher.completed(session, packetId));
   }

@@ -91,8 +91,8 @@ final class SessionLifecycle {
     if (session.identity.stored()) {
       session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, complete);
     } else if (writes) {
-      // Also waits for the will of the previous connection, so that this connection's messages are
-      // stored after the will.
+      // The response waits for pending writes, which may include the previous connection's will, so
+      // that this connection's messages are stored after that will.
       session.emitAfterPendingWrites(ConnectedSession.MIN_PACKET_BYTES, complete);
     } else {
       complete.run();
@@ -202,7 +202,10 @@ final class SessionLifecycle {
     }
   }
 
-  /** Writes the session. Returns false if the session is too large. */
+  /**
+   * Queues the write of the session's state. Returns false if the state exceeds {@code
+   * SessionStore.MAX_BYTES} or otherwise does not fit into its rows.
+   */
   private boolean write(ConnectedSession session, long expirySeconds, long awaySinceMs) {
     SessionStore store = sessionContext.sessionStore();
     SessionKey key = session.identity.key();
@@ -233,9 +236,9 @@ final class SessionLifecycle {
     if (entry != null && entry.isStored()) {
       SessionWriter sessionWriter = sessionContext.sessionWriter();
       sessionContext.sessionStore().delete(key);
-      // The session's QoS 2 rows are deleted once the session's deletion is durable, because all
-      // writes of its connection are visible by then. Rows that a crash leaves behind are deleted
-      // at the next startup.
+      // The session's QoS 2 rows are deleted once the session's deletion is durable, because the
+      // scan below then sees every row that its connection wrote. Rows that a crash leaves behind
+      // are deleted at the next startup.
       Bytes received = Bytes.wrap(key.childKey(entry.incarnation()).toArray());
       sessionWriter.whenDurable(() ->
           sessionWriter.scan(

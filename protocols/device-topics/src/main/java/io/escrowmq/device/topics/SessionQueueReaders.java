@@ -41,7 +41,7 @@ final class SessionQueueReaders {
     this.topicPageCache = new TopicPageCache(sessionContext.services().log());
   }
 
-  /** Schedules catch-up reads for a lagging session, if it has room. */
+  /** Schedules catch-up reads for a lagging session, if the session can accept more messages. */
   void wake(ConnectedSession session) {
     if (session.hasRoom()) {
       session.catchUpCursors.values().forEach(it -> catchingUp.add(it.feed));
@@ -138,8 +138,8 @@ final class SessionQueueReaders {
       return false;
     }
     if (!sessionContext.services().isReadable(feed.topic)) {
-      // An unreadable topic counts as a failed read. The check is needed here, because a read from
-      // the page cache does not make it.
+      // An unreadable topic counts as a failed read. Check here, because a page from the cache is
+      // served without asking the broker.
       failed.add(feed);
       return false;
     }
@@ -195,8 +195,9 @@ final class SessionQueueReaders {
   }
 
   /**
-   * Returns the number of sessions that had no room for the message, and stopped at the given
-   * offsets.
+   * Offers a message to the lagging sessions that take part in the current page. A session that
+   * cannot accept the message stops at the offsets {@code reached}. Returns the number of sessions
+   * that stopped.
    */
   private int offerToLagging(TopicFeed feed, TopicPageCache.Entry entry, QueueOffsets reached) {
     SessionDispatcher.LazyMessage lazyMessage =

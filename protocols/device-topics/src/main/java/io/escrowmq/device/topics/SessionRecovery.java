@@ -30,8 +30,8 @@ record SessionRecovery(
   void run() {
     SessionWriter sessionWriter = sessionContext.sessionWriter();
     sessionContext.sessionStore().recover();
-    // The first lookup loads the index of retained messages. Loading it here keeps a retained
-    // publish from waiting for the index while later messages overtake that publish.
+    // The first lookup loads the index of retained messages. Load it at startup: otherwise the
+    // first retained publish would wait for the index, and later messages would overtake it.
     var _ = sessionContext.services().retained().matching(DevicePaths.ALL, "", 1);
     sessionContext.messageClock().start();
     List<Runnable> changes = new ArrayList<>();
@@ -87,7 +87,7 @@ record SessionRecovery(
     return () -> {
       SessionStore store = sessionContext.sessionStore();
       if (store.put(key, left) == SessionStore.Layout.TOO_LARGE) {
-        // The session is too large with the reader offsets, so it is stored without them. The
+        // With the head readers' offsets the session is too large, so store it without them. The
         // client then receives duplicates, but keeps its session.
         var _ = store.put(key, row.afterCrash(left.awaySinceMs(), Map.of()));
       }

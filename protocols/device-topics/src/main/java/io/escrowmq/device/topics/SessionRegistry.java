@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes all sessions by key. For a disconnected session, only its entry here is in memory. */
+/**
+ * Indexes all sessions by key. For a disconnected session, only the incarnation and the expiry time
+ * are in memory; the rest is in its row.
+ */
 final class SessionRegistry {
 
   private final NavigableMap<SessionKey, Entry> entries = new TreeMap<>();

@@ -86,9 +86,9 @@ final class SessionTaskQueue implements Executor {
   }
 
   /**
-   * Runs the queued tasks, waiting up to the given time for the first. All queued tasks must run:
-   * otherwise the readers would cause acknowledgements faster than they are processed, and new
-   * connections would queue behind them.
+   * Runs the queued tasks, waiting up to the given time for the first. One call runs the whole
+   * backlog: otherwise the event loop could deliver messages faster than it processes their
+   * acknowledgements, and connect requests would wait behind those.
    */
   void runPending(long waitMs) throws InterruptedException {
     if (waitMs > 0) {

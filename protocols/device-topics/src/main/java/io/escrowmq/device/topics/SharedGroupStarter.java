@@ -62,9 +62,9 @@ record SharedGroupStarter(SessionContext sessionContext) {
   }
 
   /**
-   * Deletes the row that records the group's beginning, because the group has consumed and so has
-   * offsets. If an operator later deletes the group, the next subscription then counts as new.
-   * Never blocks.
+   * Deletes the row that marks the group as started. The group has consumed, so its offsets show
+   * that it exists. If an operator later deletes the group, no stale row keeps the next
+   * subscription from starting at the end. Never blocks.
    */
   void onConsumed(TopicFilter filter) {
     var _ =

@@ -32,7 +32,7 @@ record StoredCursorScanner(SessionWriter sessionWriter, SessionStore sessionStor
     Map<QueueId, Long> lowest = new HashMap<>();
     sessionStore.scan((_, session) -> {
 
-      // Messages are not kept for QoS 0 subscriptions.
+      // QoS 0 subscriptions are ignored: a resumed session skips their old messages anyway.
       SubscribedTopics.of(
               session.filters().stream()
                   .map(SessionRow.StoredSubscription::filter)

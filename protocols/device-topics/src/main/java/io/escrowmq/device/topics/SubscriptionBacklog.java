@@ -18,7 +18,10 @@ final class SubscriptionBacklog {
   private final Map<String, QueueOffsets> endsByTopic = new HashMap<>(0);
   private @Nullable Map<QueueId, Long> startOffsets;
 
-  /** Adds a topic, unless the session has been offered all its messages below the given offsets. */
+  /**
+   * Adds a topic to the backlog, unless the session has been offered all of the topic's messages
+   * below the given offsets.
+   */
   void add(ConnectedSession session, TopicFeed feed, QueueOffsets ends) {
     if (!hasReached(session, feed, ends)) {
       endsByTopic.put(feed.topic, ends);
@@ -52,9 +55,9 @@ final class SubscriptionBacklog {
   }
 
   /**
-   * Records that a message cannot be delivered before some retained messages. If that message is
-   * newer than this subscription, the backlog stops waiting for the message's topic, because the
-   * topic is delivered in order and cannot advance.
+   * Records that the message at this offset is held back until some subscription of the session has
+   * sent its retained messages. If that message is newer than this subscription, the backlog stops
+   * waiting for the message's topic, because the topic is delivered in order and cannot advance.
    */
   void onWaiting(QueueId queue, long offset) {
     if (!contains(queue, offset)) {

@@ -25,8 +25,8 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
   /**
    * Returns for each request the reason for its rejection, if any. Never blocks.
    *
-   * @param limits adds the refusals of the limits on filters. Called before anything is written for
-   *     a filter
+   * @param limits takes the rejections so far, and also rejects the filters that exceed a limit on
+   *     number or memory. Called before anything is written for a filter
    */
   CompletionStage<List<Optional<BrokerException>>> validate(
       ClientIdentity clientIdentity,

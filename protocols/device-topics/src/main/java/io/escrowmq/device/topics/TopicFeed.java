@@ -25,7 +25,10 @@ final class TopicFeed {
 
   final Set<CatchUpCursor> lagging = new LinkedHashSet<>();
 
-  /** The cached pages by the sum of their first offsets. See {@link TopicPageCache}. */
+  /**
+   * The cached pages, keyed by the sum of the queue offsets from which each page was read. See
+   * {@link TopicPageCache}.
+   */
   final NavigableMap<Long, TopicPageCache.Page> pages = new TreeMap<>();
 
   /**

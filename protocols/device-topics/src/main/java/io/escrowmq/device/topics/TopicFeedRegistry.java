@@ -64,7 +64,7 @@ final class TopicFeedRegistry {
   }
 
   /**
-   * Creates the feed of a topic that exists and has none.
+   * Creates the topic's feed, if the topic exists and has no feed yet.
    *
    * @param fromStart whether a filter existed before the topic, in which case the topic is read
    *     from its start
@@ -107,7 +107,10 @@ final class TopicFeedRegistry {
     return new QueueOffsets(ends);
   }
 
-  /** Starts reading for a non-shared filter. Changes nothing if it fails. */
+  /**
+   * Registers a non-shared filter, and creates the missing feeds of the topics that it covers.
+   * Changes nothing on failure.
+   */
   void open(TopicFilter filter) {
     boolean all = DevicePaths.startsWithWildcard(filter.text());
     String topic = DevicePaths.topicOf(filter.text());

@@ -66,7 +66,10 @@ final class TopicPageCache {
     return new QueueMerger(log, feed, until, PAGE).read(feed.head, ends);
   }
 
-  /** Returns a page that contains the next messages from the given offsets, up to the head. */
+  /**
+   * Returns a page that contains the next messages from the given offsets, up to the position of
+   * the topic's head reader.
+   */
   Page pageAt(TopicFeed feed, QueueOffsets start) {
     Map.Entry<Long, Page> known = feed.pages.floorEntry(start.sum());
     if (known != null

@@ -58,7 +58,10 @@ final class WillPublisher {
      */
     private long dueAtMs = Long.MAX_VALUE;
 
-    /** Whether the connection ended because the server stopped, rather than the client. */
+    /**
+     * Whether the connection ended because the server stopped, and not through a failure of the
+     * client.
+     */
     private boolean lostByServerStop;
 
     PendingWill(SessionKey session, Bytes row, long delaySeconds) {

@@ -53,7 +53,10 @@ public class HttpProblemException extends RuntimeException {
     return code;
   }
 
-  /** Returns the message, with any unpaired surrogates quoted from the request replaced. */
+  /**
+   * Returns the exception's message as valid Unicode. The message may quote the request, so
+   * unpaired surrogates are replaced with {@code ?}.
+   */
   public String detail() {
     return new String(String.valueOf(getMessage()).getBytes(UTF_8), UTF_8);
   }

@@ -9,9 +9,9 @@ import org.eclipse.californium.core.coap.Request;
 import org.eclipse.californium.core.network.interceptors.MessageInterceptorAdapter;
 
 /**
- * Limits the number of inbound block-wise transfers, because each allocates its whole length at its
- * first block. A first block beyond the limit is dropped, and the client retransmits it.
- * Thread-safe.
+ * Limits the number of inbound block-wise transfers, because Californium allocates a buffer for the
+ * whole body when the first block arrives. A first block beyond the limit is dropped, and the
+ * client retransmits it. Thread-safe.
  */
 final class BlockTransferLimiter extends MessageInterceptorAdapter {
 

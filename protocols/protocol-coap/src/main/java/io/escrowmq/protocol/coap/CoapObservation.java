@@ -142,8 +142,8 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
       finish(response);
     } else if (!ended.isDone()) {
       last = message;
-      // A message with an expiry is not repeated, because it may have expired by then. The client
-      // gets no refresh, and registers again.
+      // A message with an expiry is not repeated, because it may have expired when the refresh is
+      // due. The client gets no refresh, and registers again.
       refreshes =
           message == null
               || message.publishProperties().expirySeconds() == PublishProperties.NO_EXPIRY;

@@ -27,7 +27,8 @@ final class CoapOptions {
   private CoapOptions() {}
 
   /**
-   * Returns the response for a request that must not be carried out.
+   * Returns the error response for a request with an option that the server cannot honour; empty if
+   * the request may proceed.
    *
    * @param leases whether the request would lease a message
    */

@@ -24,8 +24,8 @@ final class CoapResponses {
   private static final int ETAG_BYTES = 8;
 
   /**
-   * The maximum size of one option, and of all options that describe a message, so that a datagram
-   * still has room for a block.
+   * The maximum size of one option. {@code DESCRIPTION_BYTES} limits the total size of the options
+   * with a message's path and properties, so that a datagram still has room for a block.
    */
   private static final int OPTION_BYTES = 255;
 
@@ -103,7 +103,8 @@ final class CoapResponses {
 
   /**
    * Adds a message's path and properties as options; {@code cut=1} indicates that some did not fit.
-   * The trace parent comes first among the properties, so that others do not displace it.
+   * The property {@code traceparent} is added first, so that other properties cannot use up its
+   * room.
    */
   static void describe(DeviceMessage message, Response response) {
     List<String> all = new ArrayList<>(List.of("path=" + message.path()));

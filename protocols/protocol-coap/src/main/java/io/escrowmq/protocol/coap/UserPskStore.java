@@ -45,7 +45,7 @@ record UserPskStore(Authority authority) implements AdvancedPskStore, Applicatio
       boolean extended) {
     Optional<Principal> user =
         authority.principal(identity.getPublicInfoAsString()).filter(Principal::canSign);
-    // Creates a copy that the handshake can destroy when it completes.
+    // Copies the key, because Californium destroys the key object after the handshake.
     SecretKey key = user.map(it -> SecretUtil.create(it.sharedKey())).orElse(null);
     return new PskSecretResult(connection, identity, key, user.orElse(null));
   }

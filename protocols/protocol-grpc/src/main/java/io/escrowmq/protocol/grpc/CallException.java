@@ -2,7 +2,10 @@ package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.v2.Code;
 
-/** A call that the gRPC layer itself rejects, with the status code. */
+/**
+ * Thrown when this module, rather than the broker, rejects a call. Carries the status code for the
+ * response.
+ */
 final class CallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

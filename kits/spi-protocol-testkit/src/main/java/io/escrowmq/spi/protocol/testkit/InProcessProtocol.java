@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * Calls the broker's services directly, without a wire protocol, and serves as the reference for
- * the content of a message. A message sent through any protocol must arrive here unchanged, and
- * vice versa.
+ * the content of a message. A message sent through any protocol must reach this class's receiver
+ * unchanged, and vice versa.
  */
 record InProcessProtocol(BrokerServices broker) implements ProtocolUnderTest {
 

@@ -53,7 +53,10 @@ public abstract class KindsContract extends ProtocolContract {
     assertThat(arrival.atMs()).as("delivery time").isGreaterThanOrEqualTo(sent.deliverAtMs());
   }
 
-  /** Returns the single receiver of the protocol, which all tests of this suite share. */
+  /**
+   * Returns the messages collected by the protocol's only receiver, which all tests of this suite
+   * share.
+   */
   private ReceivedMessages inbox(ProtocolUnderTest protocol) throws Exception {
     synchronized (inboxes) {
       ReceivedMessages known = inboxes.get(protocol.id());

@@ -20,7 +20,10 @@ final class KitMessages {
   private static final Duration DELAY = Duration.ofMillis(1_500);
   private static final int LONG_BYTES = 20_000;
 
-  /** Invalid UTF-8, and bytes that break line-based protocols or C strings. */
+  /**
+   * Bytes for the body of a plain test message: invalid UTF-8, and bytes that break line-based
+   * protocols or C strings.
+   */
   private static final byte[] RAW = {0, (byte) 0xFF, (byte) 0xC0, '\r', '\n', 0x1A, '"', '%', 0};
 
   private KitMessages() {}

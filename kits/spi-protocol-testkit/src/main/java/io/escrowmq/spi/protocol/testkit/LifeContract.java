@@ -15,8 +15,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Verifies that acknowledged messages survive a kill or a shutdown of the server, and that clients
- * notice it. All protocols run concurrently on a dedicated server.
+ * Verifies that acknowledged messages survive a kill or a shutdown of the server, and that sends
+ * fail once the server is down. All protocols run concurrently on a dedicated server.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 public abstract class LifeContract extends ProtocolContract {

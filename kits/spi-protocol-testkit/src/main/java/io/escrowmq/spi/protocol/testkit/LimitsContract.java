@@ -37,8 +37,8 @@ public abstract class LimitsContract extends ProtocolContract {
   }
 
   /**
-   * The limit counts bytes, not characters, so a shorter value of multi-byte characters must be
-   * rejected too.
+   * The limit counts bytes, not characters, so a value of multi-byte characters must be rejected
+   * although it has fewer characters than the limit.
    */
   @ParameterizedTest(name = "{0} has the same limit in every script")
   @MethodSource("each")

@@ -12,7 +12,10 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.Random;
 
-/** Input from peers that speak no protocol, or a different one. */
+/**
+ * Bytes that are not a valid request of the protocol under test, such as random data or the start
+ * of a TLS record.
+ */
 final class MalformedInput {
 
   private static final int TIMEOUT_MS = 30_000;

@@ -6,7 +6,10 @@ public enum MessageKind {
   PLAIN,
   /** A message whose body is large enough for some clients to compress it. */
   LONG,
-  /** A message with a tag, keys and properties in several scripts. */
+  /**
+   * A message with a tag, keys and properties in several writing systems, such as Chinese and
+   * Arabic.
+   */
   DESCRIBED,
   /** A message with an ordering key. */
   ORDERED,

@@ -68,8 +68,8 @@ public interface ProtocolUnderTest {
   /**
    * Creates a sending client with its own connection.
    *
-   * @throws Exception if the server already rejects the client at this point; the messages of the
-   *     exception and its causes contain the server's reason
+   * @throws Exception if the server rejects the client before its first send, for example at login;
+   *     the messages of the exception and its causes contain the server's reason
    */
   Sender sender(ServerUnderTest server, Login login) throws Exception;
 

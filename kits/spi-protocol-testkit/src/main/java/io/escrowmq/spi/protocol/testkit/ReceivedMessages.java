@@ -27,7 +27,8 @@ final class ReceivedMessages implements Consumer<PlainMessage> {
 
   @Override
   public synchronized void accept(PlainMessage received) {
-    // Remove the sender properties that the server adds to messages from devices.
+    // The server adds the sender's client id and user to messages from devices. Remove both, so
+    // that the message equals the one sent.
     Map<String, String> properties = new HashMap<>(received.properties());
     properties.remove(PropertyNames.SENDER_CLIENT_ID);
     properties.remove(PropertyNames.SENDER_USER);

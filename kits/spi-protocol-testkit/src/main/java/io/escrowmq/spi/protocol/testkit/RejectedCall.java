@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 record RejectedCall(String reason) {
 
   /**
-   * Matches the exceptions with which clients report that no response came. A DTLS handshake is
-   * exempt: the server discards records made with a wrong key (RFC 6347, section 4.1.2.7).
+   * Matches the exceptions with which clients report that no response came. A DTLS handshake
+   * timeout does not match, because it is the only sign of a wrong key: the server silently
+   * discards records made with such a key (RFC 6347, section 4.1.2.7).
    */
   private static final Pattern TIMEOUT =
       Pattern.compile("(?<!DtlsHandshake)Timeout\\w*Exception|DEADLINE_EXCEEDED|timed out");

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * A sending client. Each method returns once the server has acknowledged the request. If the
- * request is rejected or gets no response, the method throws the client's exception, whose messages
- * contain the server's reason. Used by one thread at a time.
+ * request is rejected or gets no response, the method throws the client's exception, whose text, or
+ * that of a cause, contains the server's reason for a rejection. Used by one thread at a time.
  */
 public interface Sender extends AutoCloseable {
 

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures the rate of events after an initial burst, in a way that a stall of the machine hardly
- * affects. Thread-safe.
+ * Measures the rate of events after an initial burst, as a median, so that a brief stall of the
+ * machine hardly affects the result. Thread-safe.
  */
 public final class SteadyRate {
 
@@ -15,7 +15,10 @@ public final class SteadyRate {
   private final int measured;
   private final List<Long> nanos = new ArrayList<>();
 
-  /** Creates a measurement that ignores the first events, and measures the following ones. */
+  /**
+   * Creates a measurement that ignores the first {@code skipped} events, and measures the next
+   * {@code measured} events.
+   */
   public SteadyRate(int skipped, int measured) {
     this.skipped = skipped;
     this.measured = measured;
@@ -26,7 +29,7 @@ public final class SteadyRate {
     nanos.add(TimeSource.system().nanos());
   }
 
-  /** Whether enough events were recorded. */
+  /** Whether all events to be skipped and measured have been recorded. */
   public synchronized boolean isComplete() {
     return nanos.size() >= skipped + measured;
   }

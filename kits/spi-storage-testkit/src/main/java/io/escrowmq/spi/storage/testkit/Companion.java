@@ -27,12 +27,16 @@ public interface Companion {
   /**
    * Starts the process on the data in the given directory. Creates the directory if it is missing.
    *
-   * @param environment environment variables for its processes, for example {@code LD_PRELOAD}
+   * @param environment environment variables for the process and its children, for example {@code
+   *     LD_PRELOAD}
    * @return the engine options that connect the engine to the process
    * @throws IOException if the process does not start, for example because its data is corrupt
    */
   Map<String, String> start(Path directory, Map<String, String> environment) throws IOException;
 
-  /** Kills all processes and waits until they have exited. Does nothing if none is running. */
+  /**
+   * Kills the process and its children, and waits until they have exited. Does nothing if none is
+   * running.
+   */
   void kill();
 }

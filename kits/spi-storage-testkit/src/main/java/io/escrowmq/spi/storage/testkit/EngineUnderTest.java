@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Describes an engine to the contract kit. The kit also verifies that an engine lacks the features
- * that it declares as unsupported. The provider's id must be found by {@link
+ * that it declares as unsupported. The engine's provider must be found, under its id, by {@link
  * java.util.ServiceLoader} on the test class path, because the crash suite opens the engine in a
  * child JVM.
  */

@@ -97,8 +97,8 @@ public final class FaultyDisk implements Disk {
   }
 
   /**
-   * Simulates a power loss: every call fails until {@link #restorePower()}. The engine can be
-   * closed in between, so that it no longer maps files that are about to be truncated.
+   * Simulates a power loss: every call fails until {@link #restorePower()}. Close the engine before
+   * that call, so that it no longer memory-maps files that the call may truncate.
    */
   public synchronized void cutPower() {
     generation++;
@@ -202,7 +202,10 @@ public final class FaultyDisk implements Disk {
     }
   }
 
-  /** Reserves space for a growing file. */
+  /**
+   * Deducts the bytes by which a file grows from the simulated free space, and fails if too little
+   * is left.
+   */
   void takeSpace(long bytes) throws IOException {
     space.take(bytes);
   }

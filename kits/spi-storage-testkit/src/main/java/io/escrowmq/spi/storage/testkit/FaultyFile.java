@@ -23,7 +23,10 @@ record FaultyFile(FaultyDisk disk, DiskFile real, UnsyncedSectors unsynced, int 
     }
   }
 
-  /** Writes a random prefix, because a failed write may have written any part of its data. */
+  /**
+   * Writes a prefix of the data, of random length and without extending the file, because a failed
+   * write may have written any part of its data.
+   */
   private void writeRandomPrefix(ByteBuffer source, long position) throws IOException {
     long inside = real.size() - position;
     int maxLength = (int) Math.min(source.remaining(), Math.max(0, inside));

@@ -31,8 +31,8 @@ public record FullFiles(Path database) {
       try {
         Files.createSymbolicLink(name, FULL);
       } catch (FileAlreadyExistsException taken) {
-        // The link already exists, or the store has just created the file and the next one will
-        // fail.
+        // The link already exists, or RocksDB has just created this file. Its next file will hit a
+        // link.
       }
     }
   }

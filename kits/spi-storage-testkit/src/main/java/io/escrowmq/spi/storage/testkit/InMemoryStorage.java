@@ -116,8 +116,9 @@ public final class InMemoryStorage extends AssembledStorage {
   }
 
   /**
-   * Called under the store's lock, so that receipts are delivered in the order in which the batches
-   * were applied.
+   * Schedules the completion of the receipt and the notification of append listeners. Called under
+   * the store's lock, so that receipts are delivered in the order in which the batches were
+   * applied.
    */
   private CompletionStage<WriteReceipt> enqueue(
       WriteReceipt done, CompletableFuture<WriteReceipt> receipt) {

@@ -26,7 +26,7 @@ record MemoryIndex(MemoryStoreLock storeLock, MemoryContents contents) implement
     });
   }
 
-  /** Returns up to one match more than the limit, to detect whether the result is complete. */
+  /** Returns at most {@code limit + 1} matches. The extra match shows that another page follows. */
   private List<Message> matches(Query query) {
     long below = query.continuation().map(Bytes::asUtf8).map(Long::valueOf).orElse(Long.MAX_VALUE);
     NavigableSet<Long> positions =

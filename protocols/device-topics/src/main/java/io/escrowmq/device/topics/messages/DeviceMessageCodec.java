@@ -144,7 +144,8 @@ public final class DeviceMessageCodec {
     }
     DeviceMessage deviceMessage =
         new DeviceMessage(path, body, envelope.qos(), envelope.retain(), fields.with(properties));
-    // A delayed message gets its store time when it is due; a retained copy has no store time.
+    // Prefer the store time, which for a delayed message is when it became due. A retained copy has
+    // none, so use its born time.
     long sinceMs = message.storeTimeMs() > 0 ? message.storeTimeMs() : message.bornTimeMs();
     return new PublishedMessage(
         deviceMessage,
@@ -154,9 +155,9 @@ public final class DeviceMessageCodec {
   }
 
   /**
-   * Returns the {@link MessageStamp#sequence} of a stored message of any protocol, or 0 unless an
-   * MQTT client has sent the message. The numbers of other senders are not comparable, and a high
-   * number would hold back the later messages of its queue.
+   * Returns the {@link MessageStamp#sequence} of a message that an MQTT client of this site sent,
+   * and 0 for any other message. Sequence numbers from other senders come from another counter, and
+   * a high one would delay the message's queue when queues are merged.
    */
   public static long sequenceOf(Message message) {
     String properties = message.propertiesText();
@@ -192,8 +193,8 @@ public final class DeviceMessageCodec {
       ByteReader in = new ByteReader(Base64.getDecoder().decode(text));
       return Optional.of(new StampedEnvelope(DeviceEnvelope.read(in), MessageStamp.read(in)));
     } catch (IllegalArgumentException _) {
-      // No device wrote this envelope: the message is from another protocol, regardless of its
-      // property names.
+      // The envelope is invalid, so no device wrote it. Treat the message as one of another
+      // protocol, although it has the envelope property.
       return Optional.empty();
     }
   }
@@ -215,7 +216,11 @@ public final class DeviceMessageCodec {
     }
   }
 
-  /** Decompresses a body. RocketMQ producers compress large bodies, with zlib by default. */
+  /**
+   * Decompresses a body that a RocketMQ producer compressed with zlib. A body in another format, or
+   * too large once decompressed, is returned unchanged, and the user property {@code mq-packed}
+   * names its format.
+   */
   private static ByteBuffer decompress(
       ByteBuffer body, List<PublishProperties.Property> properties) {
     String compression;

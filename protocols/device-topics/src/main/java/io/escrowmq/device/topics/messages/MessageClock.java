@@ -19,8 +19,8 @@ public final class MessageClock {
   private static final long MAX_UNOBSERVED_MS = Duration.ofMinutes(10).toMillis();
 
   /**
-   * Leaves a million sequence numbers for each millisecond, so that the numbers also increase
-   * across restarts.
+   * The first sequence number is the start time shifted left by this many bits. That reserves a
+   * million numbers per millisecond, so that the numbers also increase across restarts.
    */
   private static final int SEQUENCE_BITS_PER_MS = 20;
 
@@ -39,7 +39,10 @@ public final class MessageClock {
     this.sequence = new AtomicLong(startMs << SEQUENCE_BITS_PER_MS);
   }
 
-  /** Reads the uptime of the store. Blocks. */
+  /**
+   * Reads from the store how long servers have run on it, so that later calls need not block.
+   * Blocks.
+   */
   public void start() {
     var _ = uptime();
   }
@@ -78,7 +81,7 @@ public final class MessageClock {
         : Math.max(1, seconds) * 1000 - ageMs(message);
   }
 
-  /** Returns the remaining expiry, or {@link PublishProperties#NO_EXPIRY}. */
+  /** Returns the seconds until the message expires, or {@link PublishProperties#NO_EXPIRY}. */
   public long secondsLeft(PublishedMessage message) {
     long seconds = message.deviceMessage().publishProperties().expirySeconds();
     return seconds == PublishProperties.NO_EXPIRY

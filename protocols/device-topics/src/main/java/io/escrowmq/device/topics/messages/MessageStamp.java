@@ -12,7 +12,10 @@ import io.escrowmq.codec.ByteWriter;
  * @param uptimeMs the uptime of the store at which the expiry interval begins
  */
 public record MessageStamp(long sequence, long run, long uptimeMs) {
-  /** The stamp of a message from another protocol or from an earlier server. */
+  /**
+   * The stamp of a message from another protocol or of one stored by a release that wrote no
+   * stamps.
+   */
   public static final MessageStamp NONE = new MessageStamp(0, 0, 0);
 
   void write(ByteWriter out) {

@@ -82,7 +82,8 @@ final class MqttPropertyMapper {
   }
 
   /**
-   * Returns the fields of a stored message, and removes their properties from the given map.
+   * Returns the MQTT 5 fields of a stored message, such as content type and response topic, and
+   * removes the properties that mirror these fields from {@code stored}.
    *
    * @param envelope the fields that a device has sent
    * @param foreign whether the message is from another protocol

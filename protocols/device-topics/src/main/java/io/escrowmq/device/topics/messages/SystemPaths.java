@@ -39,7 +39,10 @@ public final class SystemPaths {
     }
   }
 
-  /** Rejects a filter that would never match what its subscriber expects. */
+  /**
+   * Rejects filters for features of other MQTT brokers, which would silently receive nothing here:
+   * {@code $queue}, and {@code $SYS} paths that are never published.
+   */
   static void checkFilter(String filter) {
     if (isBelow("$queue", filter)) {
       throw new BrokerException(
@@ -55,7 +58,10 @@ public final class SystemPaths {
     }
   }
 
-  /** Returns whether the filter matches any path of a pattern whose wildcards are single levels. */
+  /**
+   * Returns whether some path matches both the filter and the pattern, which has exactly one {@code
+   * +} wildcard.
+   */
   private static boolean overlap(String filter, String pattern) {
     List<String> wanted = DevicePaths.levels(filter);
     List<String> path = new ArrayList<>(DevicePaths.levels(pattern));

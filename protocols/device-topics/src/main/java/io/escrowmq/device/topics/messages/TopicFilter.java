@@ -45,8 +45,9 @@ public record TopicFilter(
   }
 
   /**
-   * Returns the consumer group of a shared subscription. A group has one offset per queue, so each
-   * narrower filter gets a group of its own.
+   * Returns the consumer group of a shared subscription. A filter that covers only part of a topic
+   * gets its own group, named with a hash of the filter, because a group has one offset per queue
+   * and so cannot serve different filters.
    */
   public String group() {
     String name = DevicePaths.name(shareName());

@@ -41,7 +41,7 @@ public final class QueueOffsets {
     return sum;
   }
 
-  /** Returns whether no offset is lower than the other offset of the same queue. */
+  /** Returns whether, for every queue, this offset is at least the offset in {@code other}. */
   public boolean hasReached(QueueOffsets other) {
     for (int queue = 0; queue < other.offsets.length; queue++) {
       if (get(queue) < other.offsets[queue]) {
@@ -51,7 +51,7 @@ public final class QueueOffsets {
     return true;
   }
 
-  /** Raises each offset to the other offset of the same queue. */
+  /** Raises each queue's offset to the offset in {@code other}, if that is higher. */
   public void advanceTo(QueueOffsets other) {
     for (int queue = other.offsets.length - 1; queue >= 0; queue--) {
       set(queue, Math.max(get(queue), other.offsets[queue]));

@@ -23,7 +23,7 @@ public record SessionDelta(List<String> removedFilters, List<String> topics, Ses
     return new SessionDelta(List.of(), List.of(), with(snapshot, List.of(), Map.of(), Map.of()));
   }
 
-  /** Returns the current state. */
+  /** Applies this delta to the snapshot, and returns the session's current state. */
   SessionRow applyTo(SessionRow snapshot) {
     Map<String, SessionRow.StoredSubscription> filters = new LinkedHashMap<>();
     snapshot.filters().forEach(it -> filters.put(it.filter().text(), it));

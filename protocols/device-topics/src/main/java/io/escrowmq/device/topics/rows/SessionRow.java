@@ -53,7 +53,8 @@ public record SessionRow(
   /**
    * A stored subscription.
    *
-   * @param from the start offsets, for the queues in which the session has not reached them yet
+   * @param from the offset in each queue at which the subscription begins; omitted once the session
+   *     has read past them
    * @param retainedAfter the last path whose retained message was sent; empty before the first
    *     retained message, and null once all have been sent
    * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0
@@ -120,8 +121,8 @@ public record SessionRow(
   }
 
   /**
-   * Like {@link #cursor}, but also valid for a connected session, given the stored offset of the
-   * queue's reader.
+   * Like {@link #cursor}, but also valid for a connected session, given the offset in the queue's
+   * {@code ReaderRow}.
    */
   public long cursorAfterCrash(QueueId queue, long reader) {
     boolean follows = awaySinceMs == CONNECTED && !lagging.containsKey(queue);

@@ -137,7 +137,10 @@ public final class SessionStore {
                 .orElseThrow(() -> incomplete(key)));
   }
 
-  /** Visits the written sessions. Usable on any thread; blocks. */
+  /**
+   * Visits the sessions as they are in the store, without the changes that the writer still
+   * buffers. Usable on any thread; blocks.
+   */
   public void scan(BiConsumer<SessionKey, SessionRow> each) {
     writer.scan(
         DeviceTable.SESSIONS,
@@ -170,7 +173,10 @@ public final class SessionStore {
     return new IllegalStateException("a row of the stored session " + key + " is missing");
   }
 
-  /** Returns empty if a part of the snapshot is missing. */
+  /**
+   * Decodes a session from its row and, for a large session, the parts of its snapshot. Returns
+   * empty if a part is missing.
+   */
   private static Optional<SessionRow> decode(
       SessionKey key, Bytes value, Function<Bytes, Optional<Bytes>> parts) {
     ByteReader in = readerOf(value);
@@ -194,8 +200,8 @@ public final class SessionStore {
   }
 
   /**
-   * Reads which snapshots are in use, and deletes the parts that a crash has left behind. Call at
-   * startup, before any write. Blocks.
+   * Finds the snapshots that session rows refer to, and deletes all other snapshot parts, which a
+   * crash has left behind. Call at startup, before any write. Blocks.
    */
   public void recover() {
     Set<Bytes> used = new HashSet<>();

@@ -89,12 +89,15 @@ public final class SessionWriter {
     return waiting != null ? waiting : rows.get(row.table(), key).map(TableRow::value);
   }
 
-  /** Returns the written value of a row. Usable on any thread; blocks. */
+  /**
+   * Returns the value of a row in the store, ignoring buffered changes. Usable on any thread;
+   * blocks.
+   */
   Optional<Bytes> getWritten(DeviceTable table, Bytes key) {
     return rows.get(table.table(), key).map(TableRow::value);
   }
 
-  /** Scans the written rows whose keys have the given prefix. Blocks. */
+  /** Scans the stored rows whose keys have the given prefix, ignoring buffered changes. Blocks. */
   public void scan(DeviceTable table, Bytes prefix, Consumer<TableRow> each) {
     List<TableRow> page = rows.scan(table.table(), prefix, Optional.empty(), PAGE);
     page.forEach(each);

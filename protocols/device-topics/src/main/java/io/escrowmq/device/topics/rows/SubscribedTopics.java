@@ -34,7 +34,10 @@ public record SubscribedTopics(Set<String> topics, boolean all) {
     return of(row.filters().stream().map(SessionRow.StoredSubscription::filter));
   }
 
-  /** Returns whether a leading wildcard matches the topic. */
+  /**
+   * Returns whether a filter that begins with a wildcard covers the topic. In MQTT, such a filter
+   * excludes names that begin with {@code $}.
+   */
   public static boolean matchesLeadingWildcard(String topic) {
     return !topic.startsWith(DOLLAR);
   }

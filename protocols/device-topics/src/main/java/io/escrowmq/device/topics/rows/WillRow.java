@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  *
  * @param from the client's address, for permission checks
  * @param credentialHash a fingerprint of the secret with which the client logged in; 0 if there was
- *     none, or if the user is the administrator of the settings
+ *     none, or if the user is the administrator defined in the server's configuration
  * @param delaySeconds the delay after the disconnect
  */
 public record WillRow(
@@ -30,8 +30,8 @@ public record WillRow(
 
   /**
    * Returns whether the user still has the secret with which this will was registered. For the
-   * administrator from the settings, the stored hash is 0, or a fingerprint if an earlier release
-   * wrote the row.
+   * administrator defined in the server's configuration, the stored hash is 0, or a fingerprint if
+   * an earlier release wrote the row.
    */
   public boolean isRegisteredBy(Principal user, Bytes key) {
     return credentialHash == credentialHashOf(user, key)

@@ -10,7 +10,7 @@ import java.util.List;
  * port and the store position, in upper-case hex. Clients parse the position back out of the id.
  */
 public final class OffsetMessageId {
-  /** The number of digits of a 32-bit number. */
+  /** The number of hexadecimal digits of a 32-bit number. */
   private static final int INT_DIGITS = 8;
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -47,7 +47,9 @@ public final class OffsetMessageId {
     return new String(text, StandardCharsets.ISO_8859_1);
   }
 
-  /** Writes the eight digits of a number into the array, without allocating a string for them. */
+  /**
+   * Writes the number as eight hexadecimal digits at index {@code at}, without allocating a string.
+   */
   private static void putDigits(byte[] text, int at, int number) {
     for (int i = 0; i < INT_DIGITS; i++) {
       text[at + i] = (byte) HEX.toLowHexDigit(number >>> 4 * (INT_DIGITS - 1 - i));
