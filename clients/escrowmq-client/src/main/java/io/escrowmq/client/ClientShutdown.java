@@ -34,7 +34,7 @@ public final class ClientShutdown {
   /**
    * Runs a client's shutdown and waits for it to finish, unless the calling thread is interrupted.
    *
-   * @param api the client's API instance
+   * @param api gives access to the client's remoting layer, which receives the events
    * @param shutdown the client's own shutdown method
    */
   public static void run(MQClientAPIImpl api, Runnable shutdown) {

@@ -205,8 +205,8 @@ public final class EscrowTransaction {
   }
 
   /**
-   * Returns the location of the transaction. Opens the transaction before the first message, unless
-   * the broker opens it implicitly with that message.
+   * Returns the location of the transaction. On the first call, selects the broker and sends it an
+   * open request, unless that broker opens a transaction with its first message.
    */
   private Location locate(Message first, Function<String, List<MessageQueue>> queues)
       throws EscrowException {

@@ -150,7 +150,9 @@ public final class EscrowTransactions implements AutoCloseable {
       return this;
     }
 
-    /** Sets a name that distinguishes several instances in one process. */
+    /**
+     * Sets the official client's instance name, which distinguishes several clients in one process.
+     */
     public Builder instanceName(String name) {
       instanceName = name;
       return this;

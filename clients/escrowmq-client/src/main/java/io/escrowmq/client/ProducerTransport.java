@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests over the connections of an official producer and retries them until there is a
- * response. Every request of this protocol is safe to retry. Thread-safe.
+ * response. Every request in {@code TransactionCodes} is safe to retry. Thread-safe.
  */
 final class ProducerTransport implements TransactionTransport {
 
@@ -68,7 +68,7 @@ final class ProducerTransport implements TransactionTransport {
         producer.getDefaultMQProducerImpl().getTopicPublishInfoTable();
     TopicPublishInfo known = routes.get(topic);
     if (known == null || !known.ok()) {
-      // The official client periodically refreshes the routes in this table.
+      // Add an entry for the topic, so that the official client refreshes its route periodically.
       routes.putIfAbsent(topic, new TopicPublishInfo());
       known = route(topic);
     }
@@ -282,10 +282,11 @@ final class ProducerTransport implements TransactionTransport {
   }
 
   /**
-   * Registers this producer with every broker, including those it has never sent to, because any
-   * broker may have check-backs for transactions of earlier instances. The official client sends
-   * heartbeats to the brokers it has a route to, and each broker's name is a topic with a route.
-   * Synchronized, so that the brokers are known to every caller when this method returns.
+   * Registers this producer with every broker, because any broker may have check-backs for
+   * transactions of the group's earlier instances. The official client sends heartbeats only to
+   * brokers in a known route, so this method looks up each broker's name, which is also a topic on
+   * that broker. Synchronized, so that the brokers are known to every caller when this method
+   * returns.
    */
   synchronized void discoverBrokers() {
     try {
@@ -312,8 +313,8 @@ final class ProducerTransport implements TransactionTransport {
 
   /**
    * Returns the names of all brokers, from the route of {@link #ALL_BROKERS_TOPIC}. For an older
-   * server without that route, falls back to the cluster information, which the user needs a
-   * permission to read.
+   * server without that route, falls back to the cluster information, which requires an additional
+   * permission.
    */
   private Set<String> brokers() throws InterruptedException, RemotingException, MQBrokerException {
     Set<String> routed =

@@ -1,7 +1,8 @@
 package io.escrowmq.client;
 
 /**
- * The request and response codes of the protocol; see {@code docs/formats/native-transactions.md}.
+ * The request and response codes of multi-message transactions; see {@code
+ * docs/formats/native-transactions.md}.
  */
 final class TransactionCodes {
   /** RocketMQ's GET_ROUTEINFO_BY_TOPIC. */

@@ -27,8 +27,8 @@ record TransactionRoute(String broker, String topic) {
     String routed = first.getTopic();
     List<MessageQueue> candidates = queues.apply(routed);
     if (candidates.isEmpty()) {
-      // The server may create the topic when the message arrives, so use any broker that
-      // auto-creates topics.
+      // The topic has no route, but may be created when the message arrives. Choose among the
+      // brokers that auto-create topics.
       routed = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
       candidates = queues.apply(routed);
     }

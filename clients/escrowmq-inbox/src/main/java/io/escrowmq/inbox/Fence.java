@@ -40,7 +40,7 @@ public final class Fence {
     BEGUN,
     /** The step has had its effect. */
     DONE,
-    /** The step has had its effect, and the effect is final. */
+    /** The step's reservation has been confirmed, so its effect is final. */
     CONFIRMED,
     /** The step has no effect, and will never have one. */
     CLOSED,
@@ -95,7 +95,7 @@ public final class Fence {
    * @param answer JSON with the step's answer, or with the reason why the step is closed
    */
   public record Row(State state, String answer, Confirmation confirmation) {
-    /** Creates a row that says nothing about a confirmation. */
+    /** Creates a row with {@code Confirmation.UNKNOWN}. */
     public Row(State state, String answer) {
       this(state, answer, Confirmation.UNKNOWN);
     }
@@ -144,11 +144,11 @@ public final class Fence {
     }
   }
 
-  /** Inserts the row unless it exists. Returns false if it may have existed. */
+  /** Inserts the step's row unless it exists. Returns true only if the row is known to be new. */
   private boolean insert(Connection connection, String stepId) throws SQLException {
     InboxDialect inboxDialect = InboxDialect.of(connection);
-    // On MariaDB, use a no-op update. "insert ignore" would take a shared lock, so two transactions
-    // that wait for a third would then deadlock.
+    // On MariaDB, use a no-op update. "insert ignore" would take a shared lock on an existing row,
+    // and two transactions that hold it would deadlock in "select for update".
     String unlessThere =
         switch (inboxDialect) {
           case POSTGRESQL -> " on conflict do nothing";
@@ -178,7 +178,7 @@ public final class Fence {
 
   /**
    * Runs a step's function on a row that the transaction has locked, and writes the resulting row.
-   * The write fails if the transaction was rolled back in between: MariaDB, MySQL and H2 do that
+   * The write fails if the transaction was rolled back in between: MariaDB, MySQL and H2 roll back
    * after a deadlock, and a function that catches the error continues in a new transaction.
    *
    * @param locked the result of {@link #lock}
@@ -210,8 +210,8 @@ public final class Fence {
 
   private void write(Connection connection, String stepId, Row row, String condition, long mark)
       throws SQLException {
-    // A new row keeps its timestamp, so that no index changes. The timestamp is assigned before the
-    // state, because MariaDB evaluates assignments from left to right.
+    // A new row keeps its timestamp, so that no index changes. The timestamp is assigned first,
+    // because MariaDB assigns from left to right and the "case" must see the old state.
     try (PreparedStatement update =
         connection.prepareStatement(
             "update "

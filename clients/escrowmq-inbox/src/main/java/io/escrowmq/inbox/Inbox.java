@@ -193,10 +193,10 @@ public final class Inbox {
   }
 
   /**
-   * Runs the work once, in the connection's open transaction, for those of several messages that
-   * the group has not processed. Unless there are duplicates, one statement writes the rows of all
-   * messages. The caller commits and then acknowledges all messages. If the work or the database
-   * fails, this method rolls the transaction back. The exceptions are those of {@link
+   * Calls the work once, in the connection's open transaction, with the keys of the given messages
+   * that the group has not processed yet. Unless there are duplicates, one statement writes the
+   * rows of all messages. The caller commits and then acknowledges all messages. If the work or the
+   * database fails, this method rolls the transaction back. The exceptions are those of {@link
    * #once(Connection, String, String, byte[], Work)}.
    *
    * @param contents the content of each message by its key, in the order of processing; at most
@@ -280,8 +280,8 @@ public final class Inbox {
 
   /**
    * Deletes the rows of previously processed messages, in batches. Keep rows for as long as a
-   * duplicate can arrive, which is at most the retention of the messages. A row counts as old only
-   * by both this machine's clock and the database's, because one of them may be wrong.
+   * duplicate can arrive, which is at most the retention of the messages. A row is deleted only if
+   * it is old by both this machine's clock and the database's, because either clock may be wrong.
    *
    * @return the number of deleted rows
    */
@@ -290,9 +290,9 @@ public final class Inbox {
   }
 
   /**
-   * Returns the script that creates the table, which is the same for every database with the types
-   * {@code varchar} and {@code bigint}. Keys are compared exactly. On MariaDB and MySQL, whose
-   * string comparisons ignore trailing spaces, keys are therefore stored as UTF-8 bytes.
+   * Returns the script that creates the table. Keys must be compared exactly. On MariaDB and MySQL,
+   * whose string comparisons ignore trailing spaces, keys are therefore stored as UTF-8 bytes.
+   * Every other database gets the same script, with the types {@code varchar} and {@code bigint}.
    *
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */

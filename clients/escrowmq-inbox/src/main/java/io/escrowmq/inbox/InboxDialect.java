@@ -97,8 +97,8 @@ enum InboxDialect {
   }
 
   /**
-   * Inserts the rows, and returns those that did not exist. Duplicates are rare, so a batch with a
-   * duplicate is inserted again row by row.
+   * Inserts the rows, and returns those that did not exist. Duplicates are rare, so one statement
+   * tries all rows first; if it hits a duplicate, the rows are inserted one by one.
    */
   List<InboxEntry> insertEach(
       Connection connection, String table, List<InboxEntry> entries, long nowMs)
@@ -137,8 +137,8 @@ enum InboxDialect {
 
   /**
    * Verifies that the existing row belongs to the message. On MariaDB and MySQL, this also detects
-   * different keys that a table with text columns treats as equal. The query takes a lock there,
-   * because the row may be newer than the transaction's snapshot.
+   * different keys that a table with text columns treats as equal. On those databases the query is
+   * a locking read, which also sees a row that is newer than the transaction's snapshot.
    */
   private void compare(Connection connection, String table, InboxEntry entry) throws SQLException {
     String hash = entry.contentHash();

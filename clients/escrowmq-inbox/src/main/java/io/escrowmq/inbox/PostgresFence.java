@@ -59,8 +59,9 @@ public final class PostgresFence {
   }
 
   /**
-   * Returns an instance if the database, the driver and the isolation level support it. Databases
-   * that only speak PostgreSQL's protocol do not.
+   * Returns an instance if the connection uses PostgreSQL 10 or later, its official driver and read
+   * committed, and may call the required functions. Returns empty for databases that only speak
+   * PostgreSQL's protocol.
    */
   public static Optional<PostgresFence> ifSupported(Connection connection) throws SQLException {
     DatabaseMetaData database = connection.getMetaData();

@@ -77,9 +77,10 @@ public final class Journal {
   }
 
   /**
-   * Records, as part of the transaction, that the transaction commits. This should be its last
-   * statement, because check-backs for it wait from then on. If the application catches SQL errors
-   * within the transaction, use {@link #committing(Connection, String, Work)}.
+   * Writes the row {@code 'C'} in the open transaction. Call this method just before the commit,
+   * because check-backs for the key wait from this call until the transaction ends. If the
+   * application catches SQL errors within the transaction, use {@link #committing(Connection,
+   * String, Work)}.
    *
    * @param connection the connection with the open transaction
    * @param key the transaction's key, 1 to 64 characters; it must never be reused
@@ -112,10 +113,10 @@ public final class Journal {
   }
 
   /**
-   * Runs the work, and records that the transaction commits. Also fails if the work has caught an
-   * SQL error after which the database rolled the transaction back. MariaDB, MySQL and H2 do so
-   * after a deadlock, and run later statements in a new transaction, which a single last statement
-   * cannot detect. Commit if this method returns, and roll back if it throws.
+   * Runs the work, and records that the transaction commits. Unlike {@code committing(Connection,
+   * String)}, also fails if the work has caught an SQL error after which the database rolled the
+   * transaction back. MariaDB, MySQL and H2 roll back after a deadlock, and silently run later
+   * statements in a new transaction. Commit if this method returns, and roll back if it throws.
    *
    * @param connection a connection with auto-commit off
    * @param key the transaction's key, 1 to 64 characters; it must never be reused
@@ -195,7 +196,7 @@ public final class Journal {
     return recorded(database, NAMES + name) != null;
   }
 
-  /** Whether the journal has no transaction, decided or not. */
+  /** Whether the journal has no row of a transaction, committed or rolled back. */
   public boolean isEmpty(DataSource database) throws SQLException {
     return withAutoCommit(
         database,
@@ -213,7 +214,8 @@ public final class Journal {
   }
 
   /**
-   * Determines whether the transaction committed. The answer is final.
+   * Determines whether the transaction committed. The answer is final, because a transaction
+   * without a row is recorded as rolled back and can then no longer commit.
    *
    * @return empty if the outcome cannot be determined now, because the transaction is about to
    *     commit or the database is busy; retry later
@@ -224,8 +226,8 @@ public final class Journal {
       boolean autoCommit = connection.getAutoCommit();
       int isolation = connection.getTransactionIsolation();
       connection.setAutoCommit(true);
-      // Use read committed. Under repeatable read, MariaDB deadlocks here, and a row that the query
-      // waited for stays invisible.
+      // Use read committed. Under repeatable read, MariaDB deadlocks here, and the select does not
+      // see the row that the insert waited for.
       connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
       try {
         return settle(connection, key);
@@ -318,8 +320,8 @@ public final class Journal {
         connection.prepareStatement(
             "insert into " + table + " (tx_id, state) values (?, ?)" + end)) {
       if (!state.equals(COMMITTED)) {
-        // The insert in the application's transaction gets no statement timeout: that transaction
-        // has its own timeout, and setting one costs as much as writing the row.
+        // Set a timeout, except for the row 'C': the application's transaction, which writes that
+        // row, has its own timeout, and setting a timeout costs as much as writing the row.
         statement.setQueryTimeout(STATEMENT_SECONDS);
       }
       statement.setString(1, key);

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 
 /**
  * Thrown if a check-back for the local transaction arrived before the transaction recorded its
- * commit. The server was told that the transaction will not commit, so it must not. Roll it back,
- * and start again with another key.
+ * commit. The check-back was answered with a rollback, so the transaction must not commit. Roll it
+ * back, and start again with another key.
  */
 public final class LateCommitException extends SQLException {
 

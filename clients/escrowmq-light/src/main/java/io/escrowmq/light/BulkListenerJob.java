@@ -115,8 +115,8 @@ final class BulkListenerJob implements Runnable {
   }
 
   /**
-   * Passes the remaining messages to ordinary jobs if this job was already running at the previous
-   * call. Called on the timer thread, at each tick of the subscription.
+   * Passes the remaining messages to {@code ListenerJob}s if this job was already running at the
+   * subscription's previous tick. Called on the timer thread at each tick.
    */
   void splitIfSlow() {
     if (wasSeenRunning) {
@@ -126,8 +126,9 @@ final class BulkListenerJob implements Runnable {
   }
 
   /**
-   * Passes the messages that have not started to ordinary jobs. Synchronized, so that the listener
-   * thread cannot take a later job while the timer thread is still submitting these jobs.
+   * Passes the messages that have not started to {@code ListenerJob}s. Synchronized, so that the
+   * listener thread cannot move on to later messages while the timer thread is still submitting the
+   * new jobs.
    */
   synchronized void splitRest() {
     int from = next.getAndSet(SPLIT);

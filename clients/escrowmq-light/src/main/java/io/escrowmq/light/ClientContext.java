@@ -40,7 +40,7 @@ record ClientContext(
     return send(broker, request, description, Set.of());
   }
 
-  /** Sends a request for which further response codes count as success. */
+  /** Sends a request with retries, and also treats {@code acceptedCodes} as success. */
   CompletableFuture<InboundFrame> send(
       ServerChannel broker,
       OutboundRequest request,

@@ -94,7 +94,7 @@ final class ClientTcpConnection {
   /**
    * Starts connecting. Calls are queued until the connection is established.
    *
-   * @param addressNumber selects one of the addresses of the server's name
+   * @param addressNumber selects one of the IP addresses that the server's host name resolves to
    */
   void start(int addressNumber) {
     DaemonThreads.start("reader-" + serverEndpoint, () -> run(addressNumber));
@@ -237,8 +237,8 @@ final class ClientTcpConnection {
   }
 
   /**
-   * Closes the underlying plain socket, because closing the TLS socket would wait for a stalled
-   * write.
+   * Closes the connection and fails its in-flight calls. With TLS, only the underlying plain socket
+   * is closed, because closing the TLS socket would wait for a stalled write.
    */
   void close(IOException cause) {
     if (closeCause.compareAndSet(null, cause)) {

@@ -142,7 +142,7 @@ final class ClientTransport {
     return () -> {
       try {
         task.run();
-      } catch (RuntimeException | Error e) { // the timer would silently cancel a periodic task
+      } catch (RuntimeException | Error e) { // uncaught, it would cancel a periodic task
         log.error("Unexpected error in a scheduled client task; please report this as a bug", e);
       }
     };

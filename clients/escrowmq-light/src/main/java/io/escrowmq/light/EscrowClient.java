@@ -253,8 +253,8 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Throws if the client is closed or closing. Listeners that are finishing their last messages may
-   * still send.
+   * Throws if the client is closed or closing. While it is closing, listener threads are exempt, so
+   * that they can still send while they finish their last messages.
    */
   void requireUsable() {
     if (clientContext.transport().isClosed()
@@ -380,8 +380,8 @@ public final class EscrowClient implements AutoCloseable {
 
     /**
      * Sets how many messages may be sent but not yet acknowledged. The default of 8,192 allows
-     * about one million messages per second if a broker takes 8 ms to respond. The limit of 32 MiB
-     * applies as well.
+     * about one million messages per second if a broker takes 8 ms to respond. The messages in
+     * flight are also limited to 32 MiB in total.
      *
      * @param messages 1 to 262,144
      */

@@ -23,8 +23,8 @@ final class GracefulShutdown {
   }
 
   /**
-   * Runs the task on the calling thread. A listener thread would wait for itself, so its task runs
-   * on a new thread.
+   * Runs the task on the calling thread. If the caller is a listener thread, the task runs on a new
+   * thread instead, because a shutdown waits for the listener threads.
    */
   static void run(ClientClock clock, ShutdownTask shutdownTask) {
     if (Thread.currentThread() instanceof ListenerPool.ListenerThread) {

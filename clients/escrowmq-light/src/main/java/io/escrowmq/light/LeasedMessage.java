@@ -61,7 +61,7 @@ final class LeasedMessage implements InFlightMessage {
       }
       renewal = done;
     }
-    // Without a response, the lease keeps its previous expiry, and the next renewal may succeed.
+    // A failed request is ignored: the lease keeps its expiry, and the next renewal may succeed.
     ClientFutures.whenComplete(
         broker.changeLease(receipt, time),
         (changed, failure) -> {

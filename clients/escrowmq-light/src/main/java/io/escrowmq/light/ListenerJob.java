@@ -30,7 +30,7 @@ final class ListenerJob {
   private int next;
   private int batchSize;
 
-  /** The number of times that the next message has failed and been retried locally. */
+  /** The number of local retries of the message at index {@code next}. */
   private int failures;
 
   private long resumeNanos;

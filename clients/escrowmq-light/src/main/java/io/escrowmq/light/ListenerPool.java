@@ -108,8 +108,8 @@ final class ListenerPool {
             listening.threads(),
             0,
             TimeUnit.SECONDS,
-            // The prefetch limit bounds this queue. A single thread gets a deque, so that takeOver
-            // can insert jobs at the front.
+            // The prefetch limit bounds this queue. With only one thread, the queue is a deque, so
+            // that takeOver can insert jobs at the front.
             listening.threads() == 1 ? new LinkedBlockingDeque<>() : new LinkedBlockingQueue<>(),
             task -> {
               Thread worker = new ListenerThread(task, listening.consumerGroupSpec().name());
@@ -119,7 +119,9 @@ final class ListenerPool {
             (task, closed) -> task.run()); // after shutdown, a job only gives its messages back
   }
 
-  /** Starts one thread. The others start when messages arrive. */
+  /**
+   * Starts one listener thread, which keeps the JVM running. The others start when messages arrive.
+   */
   void start() {
     threads.prestartCoreThread();
   }
@@ -403,7 +405,10 @@ final class ListenerPool {
     }
   }
 
-  /** Records that messages of the batch need no further renewal. */
+  /**
+   * Records that {@code count} messages of the batch are settled. Once all are, the batch's leases
+   * are no longer renewed.
+   */
   void onSettled(FetchedBatch fetchedBatch, int count) {
     if (fetchedBatch.complete(count)) {
       fetchedBatches.remove(fetchedBatch);
@@ -430,7 +435,7 @@ final class ListenerPool {
     return fetchedBatches.stream().anyMatch(fetchedBatch -> fetchedBatch.isStalled(now));
   }
 
-  /** Stops fetching messages. */
+  /** Marks the pool as closing, which makes the subscription stop fetching messages. */
   synchronized void beginToClose() {
     if (state == State.OPEN) {
       state = State.CLOSING;

@@ -182,8 +182,8 @@ public final class Listening {
    * Processes the messages of each queue sequentially, and therefore also those of each {@link
    * Outgoing#orderedBy ordering key}. A message on which the listener fails is retried until the
    * subscription closes or {@link #attempts} is reached, and blocks the rest of its queue. If the
-   * subscription closes during the retries, its in-flight messages use up one of the group's
-   * attempts, except with {@link #byQueue}.
+   * subscription closes during the retries, each of its in-flight messages uses up one of the
+   * delivery attempts that the group allows, except with {@link #byQueue}.
    */
   public Listening ordered() {
     return new Listening(consumerGroupSpec, true, threads, lease, failurePolicy);

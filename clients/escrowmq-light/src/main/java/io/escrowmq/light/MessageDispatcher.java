@@ -212,9 +212,10 @@ final class MessageDispatcher {
   }
 
   /**
-   * Passes a send that has its capacity to the accumulator of its topic.
+   * Passes a send, whose capacity is already acquired, to the accumulator of its topic.
    *
-   * @param writer the calling thread if it may block on a socket
+   * @param writer the calling thread if it may write to the socket itself, which can block; else
+   *     null
    */
   private void enqueue(
       PendingSend send, boolean ordered, @Nullable PendingSend previous, @Nullable Thread writer) {
@@ -344,7 +345,9 @@ final class MessageDispatcher {
     callbacks.shutdown();
   }
 
-  /** Routes one group, sends its requests, and reports their outcomes. */
+  /**
+   * Routes the messages of one {@code SendGroup}, sends their requests, and reports their outcomes.
+   */
   private final class GroupDispatch {
     private final SendAccumulator<PendingSend> accumulator;
     private final SendGroup<PendingSend> group;
@@ -413,7 +416,8 @@ final class MessageDispatcher {
     /**
      * Fails the sends, unless a broker has refused a message because the cached route lists a queue
      * that the topic no longer has. That message is not stored, and is sent again with the current
-     * route. A refused record batch gets here as single messages.
+     * route. The messages of a refused record batch are first resent singly, so only single
+     * messages need this check.
      */
     private void onRequestFailed(
         List<PendingSend> sends, PublishedRoute route, ClientException failure) {

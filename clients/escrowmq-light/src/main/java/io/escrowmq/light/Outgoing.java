@@ -41,7 +41,8 @@ public final class Outgoing {
   private final @Nullable IntUnaryOperator queue;
 
   /**
-   * The ordering key, which is also in {@code properties}. The field saves a search for each send.
+   * The ordering key, which is also in {@code properties}. This copy saves each send a search of
+   * that string.
    */
   private final @Nullable String orderingKey;
 

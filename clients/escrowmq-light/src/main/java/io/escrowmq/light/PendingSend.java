@@ -43,7 +43,7 @@ final class PendingSend extends QueuedSend {
     return async;
   }
 
-  /** Returns the start time. Defined only if the client reports events. */
+  /** Returns when the send was created, or 0 if the application does not listen to events. */
   long sinceNanos() {
     return sinceNanos;
   }

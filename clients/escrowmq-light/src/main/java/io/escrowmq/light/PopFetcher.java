@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pops messages from one broker, one request at a time and without a dedicated thread. Long polling
- * uses notification requests instead of pops, so a client that crashes while waiting has no
- * messages leased.
+ * Pops messages from one broker, one request at a time and without a dedicated thread. The fetcher
+ * waits for messages with notification requests, which are long polls that lease nothing, so a
+ * client that crashes while waiting has no messages leased.
  */
 final class PopFetcher {
 
@@ -30,7 +30,9 @@ final class PopFetcher {
 
   private static final long FAILURE_BACKOFF_MS = 1_000;
 
-  /** The backoff when a pop after a notification is empty because another client was faster. */
+  /**
+   * The backoff when the broker has announced messages, but another client has popped them first.
+   */
   private static final long EMPTY_POP_BACKOFF_MS = 20;
 
   /** Apache RocketMQ rejects a larger pop with an error that states this limit. */

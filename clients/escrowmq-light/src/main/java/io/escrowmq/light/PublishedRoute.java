@@ -35,8 +35,8 @@ record PublishedRoute(
   private static final int READ = 4;
 
   /**
-   * How long a missing broker stays in the route. Apache RocketMQ omits a broker that is down from
-   * its routes.
+   * How long the client keeps a broker in its route after the name server stopped listing it.
+   * Apache RocketMQ omits a broker that is down from its routes.
    */
   private static final long MAX_MISSING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -139,8 +139,8 @@ record PublishedRoute(
   }
 
   /**
-   * Returns the readable queues, sorted. Omits missing brokers, which official consumers no longer
-   * see either.
+   * Returns the readable queues, sorted. Omits brokers that the latest route does not list, because
+   * official consumers do not see them either.
    */
   List<QueueName> readQueues(String topic) {
     return queues(topic, entry -> entry.listed() ? entry.readQueues() : 0);

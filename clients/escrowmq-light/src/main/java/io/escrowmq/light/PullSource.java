@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceListener {
 
   /**
-   * The tolerated clock skew between client and broker. A broadcast that starts reading a queue by
-   * time starts this much earlier, so that it misses no message.
+   * The tolerated clock skew between client and broker. A broadcast reads a newly added queue from
+   * this long before the subscription began, so that it misses no message.
    */
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
 

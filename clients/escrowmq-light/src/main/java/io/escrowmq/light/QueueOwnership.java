@@ -94,8 +94,8 @@ final class QueueOwnership {
   }
 
   /**
-   * Returns the start offset, or {@link ConsumerGroupSpec#NO_OFFSET} while another member holds the
-   * lock.
+   * Locks the queue if consumption is ordered, and returns the start offset, or {@link
+   * ConsumerGroupSpec#NO_OFFSET} while another member holds the lock.
    */
   CompletableFuture<Long> acquire(StartPosition startPosition) {
     if (!isBroadcast()) {
@@ -121,8 +121,8 @@ final class QueueOwnership {
   }
 
   /**
-   * Fetches an offset. A new group starts at 0; the response to its first pull gives the offset of
-   * the oldest message.
+   * Fetches an offset. Returns 0 if the group has no committed offset; the response to the first
+   * pull then gives the offset of the oldest message.
    */
   private CompletableFuture<Long> offset(OutboundRequest request) {
     RetryingRequest.FixedOperation fixedOperation =

@@ -144,7 +144,7 @@ final class QueueReader {
               Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()),
               Math.min(share, listenerPool.demand()));
       // After a failure, request single messages, so that the broker unpacks and verifies the data.
-      // The cause may have been a damaged record batch.
+      // The failure may have been caused by a damaged record batch.
       boolean recordBatches = lastFailure == null;
       then(
           queueOwnership
@@ -231,8 +231,8 @@ final class QueueReader {
   }
 
   /**
-   * Starts no further messages. The reader ends when the listeners have finished their current
-   * messages.
+   * Closes the reader, so that no further message is passed to a listener. The reader ends when the
+   * listeners have finished their current messages.
    */
   void close() {
     queueOffsetTracker.close();
@@ -240,8 +240,8 @@ final class QueueReader {
   }
 
   /**
-   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the wait for
-   * listeners is bounded.
+   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the reader
+   * ends after {@code HANDOVER_TIMEOUT_MS} even if listeners are still running.
    */
   void handOver() {
     if (queueOffsetTracker.close() && !isOrdered()) {
@@ -346,7 +346,8 @@ final class QueueReader {
   }
 
   /**
-   * A message pulled from this queue. Only offsets and failed messages are reported to the broker.
+   * A message pulled from this queue. Success only advances the committed offset; a failed message
+   * is sent back to the broker.
    */
   private final class PulledMessage implements InFlightMessage {
     private final MessageView message;

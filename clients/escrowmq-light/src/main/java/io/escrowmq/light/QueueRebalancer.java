@@ -299,8 +299,8 @@ final class QueueRebalancer {
   }
 
   /**
-   * Allows this client to create another member for the group. The new member joins after this one
-   * has left.
+   * Marks this member as leaving, so that the client may create a new member for the group. The new
+   * member joins after this member has left.
    */
   synchronized void prepareToLeave() {
     stage = isActive() ? Stage.LEAVING : Stage.LEFT;

@@ -62,7 +62,7 @@ final class ReplyCorrelator {
   }
 
   /**
-   * Sends a reply and waits for a reply to that reply.
+   * Replies to a request, and waits until the requester confirms with a reply of its own.
    *
    * @param reply builds the reply from the correlation id that the confirming reply must carry
    * @return false if no confirming reply arrived in time
@@ -187,7 +187,7 @@ final class ReplyCorrelator {
             clientContext.clock().nowMs(),
             clientContext.idGenerator().next());
     String description = "replying to message " + requestMessage.id();
-    // Apache RocketMQ responds with code 1 if the requester is gone.
+    // If the requester is gone, Apache RocketMQ responds with SYSTEM_ERROR, not NOT_ONLINE.
     Set<Integer> gone = Set.of(ProtocolCodes.NOT_ONLINE, ProtocolCodes.SYSTEM_ERROR);
     CompletableFuture<InboundFrame> response =
         clientContext.send(requestMessage.origin().broker(), request, description, gone);

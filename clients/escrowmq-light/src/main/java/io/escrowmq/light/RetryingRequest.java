@@ -61,14 +61,18 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
       return false;
     }
 
-    /** Whether an earlier request may already have had this operation's effect. */
+    /**
+     * Whether the operation may have taken effect before its first attempt, as for a message that
+     * is resent singly after a record batch with an unknown outcome.
+     */
     default boolean startsInDoubt() {
       return false;
     }
 
     /**
-     * Called before each attempt. If false, the request is not written, and ends as if the server
-     * had responded with {@link ProtocolCodes#NOT_SUPPORTED}.
+     * Whether the connection's server supports the request; called before each attempt. If false,
+     * the request is not written, and ends as if the server had responded with {@link
+     * ProtocolCodes#NOT_SUPPORTED}.
      */
     default boolean isSupported(ClientTcpConnection connection, boolean repeated) {
       return true;

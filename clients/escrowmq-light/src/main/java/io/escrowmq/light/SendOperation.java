@@ -36,7 +36,7 @@ final class SendOperation implements RetryingRequest.Operation {
   private boolean inDoubt;
 
   /**
-   * Where a request may go.
+   * The possible brokers and the queue of a request.
    *
    * @param brokers chooses the broker for each attempt
    */
@@ -131,7 +131,8 @@ final class SendOperation implements RetryingRequest.Operation {
 
   /**
    * Prepares the messages of a refused batch for single sends. If an earlier attempt may have
-   * stored the batch, the messages stay with that broker, which recognizes their ids.
+   * stored the batch, the messages must be resent to the same broker, which detects duplicates by
+   * their ids.
    */
   void passDoubtToMessages() {
     if (inDoubt) {

@@ -39,7 +39,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Long enough for a JVM's first TLS handshake on a busy machine. */
+  /**
+   * The timeout of the handshake request. It includes the TLS handshake, which is slow the first
+   * time in a JVM on a busy machine.
+   */
   private static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final String name;
@@ -125,7 +128,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
     return failure;
   }
 
-  /** Runs the task when a connection becomes usable, or at the next sweep. */
+  /**
+   * Runs the task when a connection becomes usable, or at the latest at the next periodic sweep,
+   * even without a connection.
+   */
   void whenReady(Runnable task) {
     waiting.add(task);
     reconnect();
@@ -175,7 +181,8 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   }
 
   /**
-   * Repeats the handshake request as a heartbeat, which also reports the client's current state.
+   * Repeats the handshake request as a heartbeat, which also reports the client's current producer
+   * groups.
    */
   void sendHeartbeat() {
     ClientTcpConnection known = connection;
@@ -273,7 +280,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
     }
   }
 
-  /** Must be called after the transport is closed. */
+  /** Closes the connection. Close the transport first, so that the channel does not reconnect. */
   void close() {
     ClientTcpConnection last;
     synchronized (this) {

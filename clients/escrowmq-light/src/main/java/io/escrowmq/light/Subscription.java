@@ -26,7 +26,10 @@ public final class Subscription implements AutoCloseable {
   private static final String STALLED_MESSAGE =
       "the listener has not returned for 30 minutes; a thread dump shows what it waits for";
 
-  /** The time allowed for the final requests to brokers, after the listeners' grace period. */
+  /**
+   * How long closing waits for the last messages to be settled after it has interrupted the
+   * listeners. Leaving the group may then take three times as long.
+   */
   private static final long LEAVE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientContext clientContext;
@@ -118,8 +121,8 @@ public final class Subscription implements AutoCloseable {
   /**
    * Stops fetching and waits up to 20 s until the fetched messages are processed and acknowledged.
    * Then interrupts the listener and returns the remaining messages to the broker. With {@link
-   * Listening#byQueue}, no further message is started. When called from a listener, returns
-   * immediately and closes in the background.
+   * Listening#byQueue}, waits only for the listener calls that are already running. When called
+   * from a listener, returns immediately and closes in the background.
    */
   @Override
   public void close() {

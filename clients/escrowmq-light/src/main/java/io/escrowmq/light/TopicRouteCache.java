@@ -95,8 +95,8 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   }
 
   /**
-   * Returns a route with a broker that accepts messages for the topic and creates the topic if
-   * necessary.
+   * Returns a route with at least one writable broker. If the topic does not exist, the route names
+   * a broker that will create the topic on the first send.
    */
   CompletableFuture<PublishedRoute> forSending(String topic, long deadlineNanos) {
     CachedRoute found = cache.get(topic);
@@ -305,7 +305,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     brokerRegistry.sweep(now);
   }
 
-  /** Must be called after the transport is closed. */
+  /** Closes all channels. Close the transport first, so that the channels do not reconnect. */
   void close() {
     nameServers.forEach(ServerChannel::close);
     brokerRegistry.close();

@@ -105,8 +105,8 @@ public final class Transaction {
               targetQueue.queue(),
               nowMs,
               message.id(transactions.clientContext().idGenerator()));
-      // This thread writes a single message itself, which is fastest. Several messages are batched
-      // by a writer thread.
+      // If there is only one message, this thread writes the request itself, which is fastest.
+      // Otherwise a writer thread writes the requests together.
       responses.add(
           transactions.send(
               targetQueue.broker(), request, description, deadline, messages.size() == 1));
@@ -122,8 +122,9 @@ public final class Transaction {
   }
 
   /**
-   * Chooses a message's queue. The same transaction key maps to the same broker, so the transaction
-   * is found again after a crash.
+   * Chooses a message's queue and, for the first message, the transaction's broker. The message's
+   * ordering key, or else the transaction key, determines the broker, so a transaction that is
+   * repeated after a crash reaches the same broker.
    */
   private PublishedRoute.TargetQueue selectQueue(
       Outgoing message, String description, long deadline) {

@@ -22,7 +22,7 @@ import java.util.function.IntUnaryOperator;
 
 /**
  * Protocol-level access to a client. Intended only for EscrowMQ's own libraries of the same
- * version, which must stay compatible with their behavior on the official client. Applications must
+ * version, which need this access to behave as they would on the official client. Applications must
  * not use this class, which may change in any release. Thread-safe; methods throw {@link
  * ClientException}.
  */
@@ -52,7 +52,7 @@ public final class Wire {
 
   /**
    * Sets a property of any name, including reserved names such as the message id. Name and value
-   * may contain any character except the separators.
+   * may contain any character except the separators U+0001 and U+0002.
    */
   public static Outgoing with(Outgoing message, String name, String value) {
     if (name.isEmpty() || PropertyCodec.hasSeparator(name) || PropertyCodec.hasSeparator(value)) {
@@ -122,16 +122,16 @@ public final class Wire {
   }
 
   /**
-   * Sends a message to the broker that delivered another message, and waits. The message may be
-   * stored twice.
+   * Sends {@code message} to the broker that delivered {@code other}, and waits. A retry after a
+   * lost response may store the message twice.
    */
   public static void sendBeside(Received other, Outgoing message) {
     send(other.origin().clientContext(), other.origin().broker(), message);
   }
 
   /**
-   * Sends a message to the named broker, which must host the message's topic, and waits. The
-   * message may be stored twice.
+   * Sends a message to the named broker, which must host the message's topic, and waits. A retry
+   * after a lost response may store the message twice.
    */
   public void sendTo(String broker, Outgoing message) {
     client.requireUsable();
@@ -165,7 +165,7 @@ public final class Wire {
   }
 
   /**
-   * Sends a reply and waits for a reply to that reply.
+   * Replies to a message, and waits until the requester confirms with a reply of its own.
    *
    * @param reply builds the reply from the correlation id that the confirming reply must carry
    * @return false if no confirming reply arrived in time
@@ -222,8 +222,8 @@ public final class Wire {
   }
 
   /**
-   * Connects to all brokers and waits briefly for the connections, so that the first message need
-   * not wait.
+   * Connects to all brokers and waits up to one second for the connections, so that the first
+   * message need not wait.
    */
   public void prepare() {
     TopicRouteCache topicRouteCache = clientContext.topicRouteCache();
@@ -267,7 +267,10 @@ public final class Wire {
     clientContext.schedule(pause.toMillis(), task);
   }
 
-  /** Starts answering the check-backs for a producer group's single half messages. */
+  /**
+   * Starts answering the check-backs for a producer group's single-message transactions.
+   * Check-backs for multi-message transactions are answered with {@code UNKNOWN}.
+   */
   public void answerCheckBacks(String group, Function<StoredMessage, Outcome> resolver) {
     client.registerCheckBack(
         group,
@@ -286,8 +289,8 @@ public final class Wire {
   }
 
   /**
-   * Returns a topic's writable queues, sorted. For a missing topic, returns the queues that the
-   * topic will have.
+   * Returns a topic's writable queues, sorted. If the topic does not exist, returns the queues that
+   * the first send will create.
    */
   public CompletableFuture<List<QueueName>> writeQueues(String topic) {
     return clientContext
@@ -368,7 +371,11 @@ public final class Wire {
         : RetryingRequest.begin(clientContext.transport(), fixedOperation);
   }
 
-  /** Like {@link #ask}, for an idempotent request that accepts only the success code. */
+  /**
+   * Like {@link #ask}, for a request that is safe to repeat: a lost response does not leave the
+   * outcome in doubt, so a failure is never {@code OUTCOME_UNKNOWN}. Only the success code counts
+   * as success.
+   */
   public CompletableFuture<InboundFrame> askRepeatable(
       String broker, OutboundRequest request, String description) {
     ServerChannel serverChannel = clientContext.brokerRegistry().named(broker);

@@ -17,8 +17,8 @@ import java.util.function.IntConsumer;
  * Completes the futures returned to the application, whose callbacks may block. One task completes
  * all futures of a response, because a task per future would cost more than sending the message. If
  * that task is slow, the pool's other threads help to complete its futures, so that a blocked
- * callback does not delay the others. If the task still makes no progress, temporary threads help
- * too. Thread-safe.
+ * callback does not delay the remaining callbacks. If the task still makes no progress, temporary
+ * threads help too. Thread-safe.
  */
 public final class CallbackPool {
 
@@ -149,7 +149,7 @@ public final class CallbackPool {
 
   /** Lets the threads end after the submitted tasks. Later tasks run on the calling thread. */
   public void shutdown() {
-    running.forEach(this::runOnTemporaryThread); // the checks end when the client is closed
+    running.forEach(this::runOnTemporaryThread); // check() stops once the client is closed
     threads.shutdown();
   }
 

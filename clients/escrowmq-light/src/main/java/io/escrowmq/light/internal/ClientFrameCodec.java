@@ -38,7 +38,8 @@ public final class ClientFrameCodec {
 
   /**
    * Encodes everything of a frame except the body. The binary header is cheaper for both sides, but
-   * Apache RocketMQ reads only 16 bits of its code, so larger codes use JSON.
+   * Apache RocketMQ reads the code in that header as a signed 16-bit number, so frames with larger
+   * codes get a JSON header.
    *
    * @param fields alternating names and values
    */

@@ -17,7 +17,7 @@ public record ConsumerGroupSpec(
   /** How long a broker suspends a pull or a notification while no message is available. */
   public static final long LONG_POLL_MS = 10_000;
 
-  /** A placeholder for an absent offset. No offset is sent to the broker. */
+  /** A placeholder for an absent offset. A pull with this commit offset commits nothing. */
   public static final long NO_OFFSET = -1;
 
   /** The size limit of a pull response. A larger message is returned alone. */
@@ -223,8 +223,9 @@ public record ConsumerGroupSpec(
   }
 
   /**
-   * Like {@link #sendBack}, but the request carries the message and its number of failed attempts.
-   * The default backoff applies unless the delay is a standard level.
+   * Like {@link #sendBack}, but the request carries the whole message and its number of failed
+   * attempts, instead of the message's position. If {@code delayLevel} is not one of the 18
+   * standard levels, the default backoff applies.
    *
    * @param maxAttempts the maximum number of attempts; empty for the group's limit
    */

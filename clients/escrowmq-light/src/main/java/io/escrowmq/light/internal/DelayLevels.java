@@ -17,7 +17,7 @@ public final class DelayLevels {
       List.of(
           1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200);
 
-  /** The default backoffs start at 10 s. */
+  /** The index in {@code SECONDS} of the first default backoff, 10 s. */
   private static final int FIRST_DEFAULT_INDEX = 2;
 
   private static final int SECOND_MS = 1_000;
@@ -30,8 +30,8 @@ public final class DelayLevels {
   }
 
   /**
-   * Returns {@code level} if it is a standard level; otherwise the level of the default backoff
-   * after this number of attempts.
+   * Returns {@code level} if it is a standard level (1 to 18); otherwise the level of the default
+   * backoff after this number of attempts.
    */
   static int numberOf(int level, int attempts) {
     return level > 0 && level <= SECONDS.size()

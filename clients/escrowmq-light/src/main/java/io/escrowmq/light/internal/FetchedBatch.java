@@ -42,7 +42,9 @@ public final class FetchedBatch {
     progressNanos = nowNanos;
   }
 
-  /** Records that messages need no further renewal. Returns true if they were the last ones. */
+  /**
+   * Records that {@code count} messages are settled. Returns true if the whole batch is settled.
+   */
   public boolean complete(int count) {
     return remaining.addAndGet(-count) == 0;
   }

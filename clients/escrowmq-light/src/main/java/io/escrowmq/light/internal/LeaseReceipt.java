@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public record LeaseReceipt(PopCheckpoint popCheckpoint, long offset, long expiryNanos) {
 
-  /** The longest bit set that brokers accept. */
+  /** The most bits that brokers accept in the offset bit set of a batch acknowledgement. */
   private static final int MAX_BITSET_BITS = 32 * 1024;
 
   /**
@@ -33,7 +33,7 @@ public record LeaseReceipt(PopCheckpoint popCheckpoint, long offset, long expiry
   public record PopCheckpoint(
       int queue, long start, long popTimeMs, long invisibleMs, long generation, String retry) {
 
-    /** Reads the data from the response to a pop or a lease change. */
+    /** Reads the checkpoint from the response to a pop or a lease change. */
     static PopCheckpoint of(InboundFrame response, int queue, long start, String retry) {
       return new PopCheckpoint(
           queue,

@@ -27,7 +27,10 @@ public final class MessageIdGenerator {
     this(random.nextLong(), random.nextLong());
   }
 
-  /** Creates a generator whose ids follow the id with these upper and lower 64 bits. */
+  /**
+   * Creates a generator whose ids have {@code high} as their upper 64 bits, and count up from
+   * {@code low + 1} in their lower 64 bits.
+   */
   public MessageIdGenerator(long high, long low) {
     this.high = high;
     this.prefix = HEX.toHexDigits(high);
@@ -40,8 +43,8 @@ public final class MessageIdGenerator {
   }
 
   /**
-   * Reserves the 256 ids that differ only in their last byte, and writes the first of them as 16
-   * bytes.
+   * Reserves a block of 256 ids that differ only in their last byte, and writes the first id to
+   * {@code firstId} as 16 bytes.
    *
    * @return the 30 hex digits that the ids share
    */

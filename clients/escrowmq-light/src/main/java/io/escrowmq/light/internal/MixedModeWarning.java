@@ -23,7 +23,9 @@ public final class MixedModeWarning {
     this.group = group;
   }
 
-  /** Reads the response of the named broker. */
+  /**
+   * Records or clears a broker's report according to its heartbeat response, and logs a new report.
+   */
   public void onHeartbeat(String broker, InboundFrame response) {
     String topics = response.field(HEARTBEAT_FIELD);
     if (topics.isEmpty()) {

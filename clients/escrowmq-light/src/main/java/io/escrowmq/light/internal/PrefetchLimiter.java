@@ -22,12 +22,15 @@ public final class PrefetchLimiter {
    */
   private static final int MAX_PREFETCH_MESSAGES = 2 * MAX_POP_MESSAGES;
 
-  /** The largest pull. Pulled messages are not leased, so their prefetch may be larger. */
+  /**
+   * The maximum number of messages per pull. It exceeds the limit of a pop, because pulled messages
+   * have no leases that could expire.
+   */
   private static final int MAX_PULL_MESSAGES = 4_096;
 
   /**
-   * The prefetch limit of a listener that is fast enough for pulls above {@link #MAX_POP_MESSAGES},
-   * as a number of pulls.
+   * The number of pulls that may be prefetched if the listener is fast enough for pulls of more
+   * than {@link #MAX_POP_MESSAGES} messages.
    */
   private static final int MAX_PREFETCH_PULLS = 8;
 
@@ -115,7 +118,7 @@ public final class PrefetchLimiter {
 
   /**
    * Records that a job has finished or is backing off. A job that is backing off does not count as
-   * prefetched, so that its queue does not hold up the other queues.
+   * prefetched, so that one failing message does not stop the fetching from other queues.
    */
   public void onDequeued(int count) {
     messages.addAndGet(-count);

@@ -106,7 +106,7 @@ public final class ProtocolCodes {
     return code == BUSY || code == NOT_SERVING || code == FLOW_CONTROL;
   }
 
-  /** Whether single sends may succeed where a record batch got this error response. */
+  /** Whether the messages of a record batch that got this error may succeed if resent singly. */
   public static boolean refusesBatch(int code) {
     return code == NOT_SUPPORTED
         || code == MESSAGE_ILLEGAL

@@ -37,8 +37,8 @@ public record PulledMessages(List<MessageView> messages, long endOffset, int siz
    */
   public static PulledMessages decode(
       ByteBuffer body, long from, long to, int requested, int readers) {
-    // A large pull keeps its whole last batch, even beyond the requested count. Otherwise the next
-    // pull would transfer that batch again.
+    // A pull for 256 messages or more keeps its whole last batch, even beyond the requested count.
+    // Otherwise the next pull would transfer that batch again.
     int maxMessages = requested < RecordBatchFormat.MAX_ENTRIES ? requested : Integer.MAX_VALUE;
     int maxInflatedBytes =
         Math.min(

@@ -23,10 +23,10 @@ public final class QueueOffsetTracker {
     private final long[] offsets;
     private final AtomicIntegerArray finished;
 
-    /** Guarded by the tracker. */
+    /** The index of the first message not known to be finished. Guarded by the tracker's lock. */
     private int firstUnfinished;
 
-    /** Creates the record for messages in offset order. */
+    /** Starts tracking the messages, which must be in offset order. */
     public Fetch(List<MessageView> messages) {
       this.offsets = new long[messages.size()];
       this.finished = new AtomicIntegerArray(offsets.length);
@@ -96,7 +96,10 @@ public final class QueueOffsetTracker {
     return !closed;
   }
 
-  /** Like {@link #begin}, for messages that a listener started before the tracker was closed. */
+  /**
+   * Like {@link #begin}, for messages that a listener has already started: they count as running
+   * even if the tracker is closed.
+   */
   public synchronized void addRunning(int count) {
     running += count;
   }

@@ -78,7 +78,10 @@ public class QueuedSend {
     deadlineNanos = nanos;
   }
 
-  /** Records a failure before the send was queued, so that the send's successors fail too. */
+  /**
+   * Records a failure before the send was queued, so that the later sends with the same ordering
+   * key fail too.
+   */
   public final void markFailed() {
     failed = true;
   }

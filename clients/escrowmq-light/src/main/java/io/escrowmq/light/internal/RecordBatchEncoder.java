@@ -107,10 +107,11 @@ public final class RecordBatchEncoder {
   }
 
   /**
-   * Returns the payloads for messages that fit into one request. The request's born time must be
-   * the first message's.
+   * Encodes messages that fit into one request as consecutive record batches (payloads). The
+   * request's {@code bornTimestamp} must be the first message's send time, because the entries
+   * store their times relative to it.
    *
-   * @param compress whether to compress the bodies of each payload that becomes smaller by it
+   * @param compress whether to compress each payload's bodies, if that makes them smaller
    */
   public static byte[] encode(
       List<? extends QueuedSend> sends, MessageIdGenerator ids, boolean compress) {

@@ -32,8 +32,9 @@ public final class SendAccumulator<T extends QueuedSend> {
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * The size of a full group without ordering keys. The size doubles with each unanswered group, so
-   * that a short burst is spread over the queues and a sustained load gets large requests.
+   * The number of messages at which a group without ordering keys is full. The number doubles with
+   * each group in flight, so that a short burst is spread over the queues and a sustained load gets
+   * large requests.
    */
   private static final int INITIAL_GROUP_SIZE = 8;
 
@@ -127,7 +128,8 @@ public final class SendAccumulator<T extends QueuedSend> {
    * Adds a send.
    *
    * @param ordered whether the send must follow the earlier sends with its ordering key, if any
-   * @param previous an earlier send that this send must not overtake even if that send has failed
+   * @param previous an earlier send with the same ordering key; if it has already failed, {@code
+   *     send} is rejected
    */
   public synchronized Admission add(T send, boolean ordered, @Nullable T previous) {
     if (retired) {
@@ -195,8 +197,8 @@ public final class SendAccumulator<T extends QueuedSend> {
   }
 
   /**
-   * Records whether the broker of the latest request accepts record batches. While brokers do not,
-   * no send waits for a group. Returns true if a group may have become ready.
+   * Records whether the broker of the latest request accepts record batches. While batches are not
+   * accepted, each send gets a request of its own. Returns true if a group may have become ready.
    */
   public boolean setBatching(boolean supported) {
     if (batching == supported) {
@@ -223,7 +225,10 @@ public final class SendAccumulator<T extends QueuedSend> {
     end(group, sends);
   }
 
-  /** Records that these messages have failed. Returns the sends that were waiting behind them. */
+  /**
+   * Records that these messages have failed. Returns the later sends with the same ordering keys,
+   * which the caller must fail too.
+   */
   public synchronized List<T> onFailed(SendGroup<T> group, List<T> sends) {
     List<T> successors = new ArrayList<>();
     for (T send : sends) {
@@ -275,8 +280,8 @@ public final class SendAccumulator<T extends QueuedSend> {
   }
 
   /**
-   * Moves the sends that wait for the ordering key of {@code last}, whose request has ended, into
-   * one group, as far as they fit.
+   * Called when the request of {@code last} has ended. Moves the waiting sends with the same
+   * ordering key into one group, as many as fit.
    */
   private void release(T last) {
     KeyState<T> state = stateOf(last);

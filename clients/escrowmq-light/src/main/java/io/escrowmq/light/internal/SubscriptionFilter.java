@@ -56,7 +56,10 @@ public record SubscriptionFilter(String topic, String type, String expression, S
     return !type.equals(TAG);
   }
 
-  /** Whether a delivered message really matches the tags. Brokers compare only tag hashes. */
+  /**
+   * Whether a delivered message matches the filter's tags, if any. The client must check again,
+   * because brokers compare only the hashes of tags.
+   */
   public boolean accepts(MessageView message) {
     return tags.isEmpty()
         || PropertyCodec.find(message.properties(), PropertyCodec.TAG)

@@ -241,8 +241,8 @@ public final class SystemTls {
   }
 
   /**
-   * Validates a server's certificate without the connection, and therefore without verifying the
-   * host name.
+   * Validates a server's certificate chain, but not its host name: the delegate is not given the
+   * socket, which it would need for that check.
    */
   private static final class AnyHostTrustManager extends X509ExtendedTrustManager {
     private final @Nullable X509TrustManager delegate;

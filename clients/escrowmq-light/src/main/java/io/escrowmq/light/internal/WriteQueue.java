@@ -63,8 +63,9 @@ public final class WriteQueue {
   /**
    * Writes on the calling thread, unless another thread is writing.
    *
-   * @param contended whether other threads are using the connection. If so, the caller yields to
-   *     let them add their frames; otherwise nearly every frame would be a separate write
+   * @param contended whether other threads are using the connection. If so, the caller yields the
+   *     processor to let them add their frames; otherwise nearly every frame would be a separate
+   *     write
    */
   public void flush(boolean contended) {
     if (tryBecomeWriter()) {

@@ -11,7 +11,7 @@ public final class DriverCredentials {
   private String secret;
   private @Nullable Wire open;
 
-  /** Starts with the user and secret from the settings. */
+  /** Creates credentials with the user and secret from the settings. */
   public DriverCredentials(DriverSettings settings) {
     this.user = settings.user();
     this.secret = settings.secret();

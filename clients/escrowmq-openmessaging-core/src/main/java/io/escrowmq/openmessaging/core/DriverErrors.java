@@ -17,7 +17,7 @@ final class DriverErrors {
   private DriverErrors() {}
 
   /**
-   * Runs an action on the client and translates its exceptions.
+   * Runs a call of the light client, and rethrows its exceptions as {@code DriverException}.
    *
    * @param failureText the start of the error message on failure
    */

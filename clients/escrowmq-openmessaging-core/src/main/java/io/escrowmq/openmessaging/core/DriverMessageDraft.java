@@ -87,8 +87,8 @@ public final class DriverMessageDraft {
   }
 
   /**
-   * Whether the message can be sent in an atomic batch, which goes to any one partition and has no
-   * delay.
+   * Whether the message can be sent in an atomic batch, which requires that it has no chosen
+   * partition, no ordering key and no delay.
    */
   public boolean fitsInBatch() {
     return isForAnyPartition() && property(DELAY) == null;

@@ -86,7 +86,7 @@ public final class DriverSender implements AutoCloseable {
     }
   }
 
-  /** Returns the connection, for other requests. */
+  /** Returns the connection, for requests other than sends. */
   public DriverConnection connection() {
     return connection;
   }

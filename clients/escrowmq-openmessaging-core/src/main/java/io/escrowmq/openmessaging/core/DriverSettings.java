@@ -91,7 +91,7 @@ public record DriverSettings(
     return consumerId.isEmpty() ? COMMON_ID : consumerId;
   }
 
-  /** Omits the secret. */
+  /** Returns the servers and the user, but not the secret. */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);

@@ -144,7 +144,7 @@ public final class ListenerDispatcher implements AutoCloseable {
    * Polls messages and hands them to listener threads, unless dispatching was suspended in the
    * meantime. Synchronized, so that {@link #suspend} waits for a poll in progress.
    *
-   * @param calls the number of free listener calls
+   * @param calls the number of further listener calls that the concurrency limit allows
    * @return false if the poll failed or returned no messages
    */
   private synchronized boolean pollAndDispatch(int calls) {

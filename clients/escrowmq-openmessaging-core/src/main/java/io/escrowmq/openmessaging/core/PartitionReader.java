@@ -38,7 +38,9 @@ public final class PartitionReader {
   private final DriverConnection connection;
   private final Object lock = new Object();
 
-  /** The cursors in round-robin order. This field and all below are guarded by the lock. */
+  /**
+   * The cursors in round-robin order. This field and the fields below are guarded by {@code lock}.
+   */
   private final Map<QueueName, Cursor> cursors = new LinkedHashMap<>();
 
   private ConsumerGroupSpec consumerGroupSpec;

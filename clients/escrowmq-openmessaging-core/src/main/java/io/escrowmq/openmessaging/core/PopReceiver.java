@@ -138,7 +138,9 @@ public final class PopReceiver implements AutoCloseable {
     return "cannot receive messages of " + topic;
   }
 
-  /** Ends all waits. Messages already received can still be acknowledged. */
+  /**
+   * Wakes all threads that wait for messages. Messages already received can still be acknowledged.
+   */
   @Override
   public void close() {
     closed.complete(false);

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls an asynchronous listener, which returns before its message is processed. A message that the
- * listener never commits is redelivered. At the limit of uncommitted messages, the next message
- * waits for at most the acknowledgement timeout.
+ * listener never commits is redelivered. While {@code MAX_UNCOMMITTED} messages are uncommitted,
+ * the next listener call is delayed, by at most the acknowledgement timeout.
  */
 final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler {
 
