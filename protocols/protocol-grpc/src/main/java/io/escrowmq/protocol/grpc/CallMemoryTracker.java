@@ -27,8 +27,8 @@ final class CallMemoryTracker extends ServerStreamTracer {
   private static final Context.Key<CallMemoryTracker> CURRENT = Context.key("memory");
 
   /**
-   * The limit on unsent response bytes. Beyond it no more large responses are produced, because
-   * clients that do not read would exhaust the memory.
+   * The limit on unsent response bytes. Beyond this limit, calls that would get a large response
+   * are rejected, because clients that do not read would exhaust the memory.
    */
   static final long MAX_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
 
@@ -60,7 +60,7 @@ final class CallMemoryTracker extends ServerStreamTracer {
   private long unsent;
   private boolean closed;
 
-  /** Creates the account of a call, with nothing reserved. */
+  /** Creates the tracker of one call, with no memory reserved. */
   CallMemoryTracker(GrpcListenerContext node) {
     this.node = node;
   }
@@ -75,7 +75,7 @@ final class CallMemoryTracker extends ServerStreamTracer {
     };
   }
 
-  /** Returns the instance of the call that the current event loop is serving. */
+  /** Returns the tracker of the call that the current event loop is serving. */
   static CallMemoryTracker current() {
     return CURRENT.get();
   }
@@ -169,7 +169,7 @@ final class CallMemoryTracker extends ServerStreamTracer {
   }
 
   /**
-   * Reserves memory for the data derived from the request.
+   * Reserves additional memory for the decompressed or parsed form of the request.
    *
    * @throws CallException if there is no memory
    */
@@ -239,8 +239,8 @@ final class CallMemoryTracker extends ServerStreamTracer {
   }
 
   /**
-   * Decompresses one request at a time. Compressed requests are rare, and must not starve other
-   * work.
+   * Runs a decompression while no other call of this listener runs one, so that decompression
+   * cannot occupy all cores.
    */
   <T> T decompressExclusively(Decompression<T> work) throws IOException {
     node.decompressionPermit().acquireUninterruptibly();

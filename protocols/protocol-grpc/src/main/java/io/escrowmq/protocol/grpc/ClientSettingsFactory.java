@@ -34,7 +34,10 @@ final class ClientSettingsFactory {
     10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
   };
 
-  /** An exponential approximation of the delay levels. */
+  /**
+   * An exponential backoff that approximates {@code LEVELS_SECONDS}, for clients that ignore a list
+   * of delays.
+   */
   private static final ExponentialBackoff LEVELS_AS_EXPONENTIAL = exponential(10_000, 7_200_000, 2);
 
   private ClientSettingsFactory() {}

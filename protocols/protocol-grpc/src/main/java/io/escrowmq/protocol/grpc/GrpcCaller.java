@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param services the broker services, restricted to this caller's permissions
  * @param routes the topic routes, restricted to this caller's permissions
  * @param headers the headers of the call, for forwarding
- * @param memory the memory account of the call
+ * @param memory tracks the memory that the call uses
  */
 record GrpcCaller(
     String clientId,

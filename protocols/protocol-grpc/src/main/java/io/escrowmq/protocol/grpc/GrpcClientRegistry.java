@@ -28,7 +28,10 @@ final class GrpcClientRegistry {
    */
   private static final Status STOPPING = Status.UNAVAILABLE.withDescription("shutting down");
 
-  /** The timeout for a client without a stream; the slowest clients send a heartbeat every 30 s. */
+  /**
+   * A client without a telemetry stream is removed after this long without a heartbeat. The slowest
+   * clients send a heartbeat every 30 s.
+   */
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(40);
 
   /**
@@ -68,7 +71,10 @@ final class GrpcClientRegistry {
     return Optional.ofNullable(open.get(key));
   }
 
-  /** Registers a client that has opened a stream, replacing its previous one. Blocks. */
+  /**
+   * Registers a client that has opened a stream, and closes the client's previous stream, if any.
+   * Blocks.
+   */
   void opened(GrpcClientSession session) {
     node.traffic().add(TrafficMetric.CLIENTS, 1);
     GrpcClientSession before = open.put(Key.of(session.grpcCaller()), session);
@@ -99,8 +105,9 @@ final class GrpcClientRegistry {
   }
 
   /**
-   * Handles the end of a client's stream. The client leaves its groups until its next heartbeat,
-   * and keeps its leases as long as heartbeats arrive. Blocks.
+   * Handles the end of a client's stream. The client is removed from its groups, and rejoins its
+   * consumer groups with its next heartbeat. Its message leases are renewed as long as heartbeats
+   * arrive. Blocks.
    */
   void onStreamLost(GrpcClientSession session, Status status) {
     session.markSeen(node.context().time().nanos());
@@ -133,7 +140,10 @@ final class GrpcClientRegistry {
         .forEach(session -> closed(session, Status.CANCELLED));
   }
 
-  /** Returns the time since the client was last seen; empty if the client is gone. */
+  /**
+   * Returns 0 for a client with a telemetry stream, and otherwise the time since its last heartbeat
+   * or the loss of the stream. Empty if the client is not registered.
+   */
   OptionalLong idleNanos(Key key) {
     GrpcClientSession session = open.get(key);
     if (session == null) {

@@ -81,7 +81,7 @@ final class GrpcClientSession implements ClientConnection {
     return !gone;
   }
 
-  /** Marks the client as gone. Returns false if it already was. */
+  /** Marks the client as unregistered. Returns false if the client was already unregistered. */
   synchronized boolean markGone() {
     boolean was = gone;
     gone = true;
@@ -237,7 +237,10 @@ final class GrpcClientSession implements ClientConnection {
     }
   }
 
-  /** Sends a command, unless the client has not read the previous ones. */
+  /**
+   * Sends a command, and returns true. Returns false if the stream has ended, or is not writable
+   * because the client has not read earlier commands.
+   */
   synchronized boolean send(TelemetryCommand command) {
     if (!open || !stream.isReady()) {
       return false;

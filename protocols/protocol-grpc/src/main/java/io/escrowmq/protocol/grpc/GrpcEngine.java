@@ -169,7 +169,10 @@ final class GrpcEngine {
         new UnaryCalls<>(method, grpcAuthenticator, node, handler));
   }
 
-  /** Registers a call that blocks before it returns its asynchronous response. */
+  /**
+   * Registers a call whose handler may block and then returns a future. The handler runs on a
+   * virtual thread.
+   */
   private <Q extends Message, A extends Message> void addBlockingAsync(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,

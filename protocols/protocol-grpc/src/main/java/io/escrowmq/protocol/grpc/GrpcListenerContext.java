@@ -13,7 +13,8 @@ import java.util.concurrent.Semaphore;
  *
  * @param frames the memory for requests
  * @param calls the memory for the fixed overhead of calls
- * @param decompressionPermit serializes decompression, so that other requests can proceed
+ * @param decompressionPermit allows one decompression at a time, so that CPU time is left for other
+ *     requests
  * @param blocking starts a virtual thread for each task
  */
 record GrpcListenerContext(

@@ -141,7 +141,7 @@ final class GrpcMessageEncoder {
     if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
       ByteBuffer plain = inflated(body, memory);
       // If this server cannot decompress the body (Zstandard, for example) or lacks the memory,
-      // clients detect the format from its first bytes and decompress it themselves.
+      // label it GZIP. Clients detect the real format from the first bytes.
       encoding = plain == null ? Encoding.GZIP : Encoding.IDENTITY;
       body = plain == null ? body : plain;
     }

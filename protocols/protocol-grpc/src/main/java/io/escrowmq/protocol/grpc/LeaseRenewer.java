@@ -60,8 +60,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * The consumer of a batch, and the start and end of its lease. The offsets are guarded by their
-   * own monitor.
+   * The consumer of a batch, and the start and end of its lease. Access to {@code offsets} is
+   * synchronized on that set.
    */
   private record RenewedLease(
       GrpcCaller consumer, long sinceNanos, long untilNanos, SortedSet<Long> offsets) {}
@@ -71,7 +71,7 @@ final class LeaseRenewer {
     this.grpcClientRegistry = grpcClientRegistry;
   }
 
-  /** Starts renewing the messages that a consumer has received. */
+  /** Starts renewing the leases of the messages that a consumer has received. */
   void onDelivered(GrpcCaller consumer, String group, PopAnswer answer) {
     PopLease lease = answer.lease();
     long now = node.context().time().nanos();
@@ -87,7 +87,7 @@ final class LeaseRenewer {
     node.traffic().add(TrafficMetric.MESSAGES_HELD, answer.messages().size());
   }
 
-  /** Stops renewing a message that the consumer has acknowledged or returned. */
+  /** Stops renewing the lease of a message that the consumer has acknowledged or returned. */
   void released(String group, Delivery delivery) {
     Batch batch = Batch.of(group, delivery);
     RenewedLease renewedLease = batches.get(batch);
@@ -106,7 +106,10 @@ final class LeaseRenewer {
     }
   }
 
-  /** Makes all messages of a consumer available to others immediately. Blocks. */
+  /**
+   * Ends the leases of all messages that the consumer holds, so that other consumers can receive
+   * the messages immediately. Blocks.
+   */
   void releaseAll(GrpcClientRegistry.Key consumer) {
     batches.forEach((batch, renewedLease) -> {
       if (GrpcClientRegistry.Key.of(renewedLease.consumer()).equals(consumer)) {
@@ -158,8 +161,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Sets the lease of a batch. Returns false if nothing changed; the next check then retries, or
-   * the lease expires.
+   * Makes the lease of a batch end after the given time from now. Returns false if no message's
+   * lease was changed; the next check then retries, or the lease expires.
    */
   private boolean setLease(Batch batch, RenewedLease renewedLease, Duration time) {
     List<Delivery> deliveries = new ArrayList<>();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A streamed response: a first part, one part per message, and a last part, even if there are no
- * messages.
+ * A streamed response: a first part, one part per message, and a last part. The first and last
+ * parts are sent even if there are no messages.
  */
 final class MessageResponseStream<A> {
 

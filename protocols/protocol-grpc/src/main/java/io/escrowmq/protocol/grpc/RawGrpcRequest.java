@@ -20,8 +20,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * A request in its wire form. It is decompressed and parsed on demand, on a thread that can afford
- * the time, and within the memory of its call.
+ * A request in its wire form. It is decompressed and parsed on demand, within the memory limit of
+ * its call, so that a compressed request can be handled off the event loop.
  */
 final class RawGrpcRequest<Q extends Message> {
 
@@ -57,7 +57,7 @@ final class RawGrpcRequest<Q extends Message> {
     }
   }
 
-  /** Returns the method descriptor for a handler that parses its requests itself. */
+  /** Returns a copy of the method descriptor that passes requests to the handler unparsed. */
   static <Q extends Message, A> MethodDescriptor<RawGrpcRequest<Q>, A> withRawRequests(
       MethodDescriptor<Q, A> method) {
     Q prototype =

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Forwards requests to recall (cancel) a delayed message from a listener that is only a name server
- * to the brokers. The Java and C# clients send such requests to the endpoint from which they get
+ * Forwards requests to recall (cancel) a delayed message to the brokers, when this listener is only
+ * a name server. The Java and C# clients send such requests to the endpoint from which they get
  * their routes. The brokers of the topic are tried in turn, with the client's identity and
  * signature; only the broker that has the message recalls it. Blocks.
  */

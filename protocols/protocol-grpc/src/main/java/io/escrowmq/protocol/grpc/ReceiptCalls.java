@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The calls with which consumers acknowledge, extend or dead-letter leased messages. The methods
- * block before they return.
+ * may block, although they return futures.
  */
 final class ReceiptCalls {
 

@@ -121,7 +121,8 @@ final class ReceiveCalls {
   }
 
   /**
-   * Makes the messages available to others, because the consumer disconnected while it was waiting.
+   * Ends the leases of messages that could not be sent because the call had already ended, so that
+   * other consumers can receive the messages.
    */
   private void releaseLeases(PopRequest request, GrpcCaller from, PopAnswer found) {
     List<Delivery> deliveries =

@@ -25,10 +25,10 @@ record RequestSizeEstimate(int bytes, int values) {
    */
   static final int MAX_VALUES = 4096 * 64;
 
-  /** The overhead per value; measurements range from 40 to 150 bytes. */
+  /** The estimated heap that one parsed field takes; measurements range from 40 to 150 bytes. */
   private static final int VALUE_BYTES = 128;
 
-  /** Signals that a request exceeds a limit, which the message names. */
+  /** Signals that a request exceeds a limit, which the exception's message describes. */
   static final class ExceededException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -37,7 +37,7 @@ record RequestSizeEstimate(int bytes, int values) {
     }
   }
 
-  /** Returns the overhead in addition to the request's own bytes. */
+  /** Returns the estimated heap of the parsed objects, in addition to the request's own bytes. */
   long objectBytes() {
     return (long) values * VALUE_BYTES;
   }

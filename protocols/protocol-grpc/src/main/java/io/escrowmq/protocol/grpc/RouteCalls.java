@@ -32,7 +32,7 @@ final class RouteCalls {
    */
   private static final String TEMPLATE = "TBW102";
 
-  /** Stands for any queue of a broker that has messages. */
+  /** The queue id of an assignment that covers all queues of a broker. */
   private static final int ANY_QUEUE = -1;
 
   private RouteCalls() {}
@@ -104,7 +104,8 @@ final class RouteCalls {
     String name = ResourceNames.topic(topic);
     List<Route> routes = from.routes().of(name);
     if (routes.isEmpty()) {
-      // If sends create topics automatically, the template topic has a route.
+      // The topic does not exist. Use the template topic's route, which exists only if the first
+      // send creates a topic automatically.
       routes = from.routes().of(TEMPLATE);
     }
     List<TopicBroker> found =
@@ -128,8 +129,8 @@ final class RouteCalls {
   }
 
   /**
-   * Returns whether the route's broker is served by this listener. The listener may instead be only
-   * a name server.
+   * Returns whether the route's broker is served by this listener. False if, for example, this
+   * listener is only a name server.
    */
   private static boolean isHere(Route route, GrpcCaller from) {
     return route

@@ -100,7 +100,8 @@ final class SendCalls {
   }
 
   /**
-   * Chooses the protocol's specific error code where the broker uses one code for several errors.
+   * Refines the broker's MESSAGE_ILLEGAL error: gRPC clients have a separate code for a message
+   * type that the topic does not accept. Other failures keep their codes.
    */
   private static RuntimeException refusal(
       Throwable failure, MessageType type, String topic, GrpcCaller from) {

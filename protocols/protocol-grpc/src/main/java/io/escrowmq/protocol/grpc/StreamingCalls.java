@@ -58,7 +58,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
     /**
      * Sends the response. Call at most once.
      *
-     * @return false if the call has already ended; the parts are then not closed
+     * @return false if the call has already ended; the caller must then release the messages
      */
     boolean respond(MessageResponseStream<A> responseParts);
 
@@ -94,14 +94,15 @@ final class StreamingCalls<Q extends Message, A extends Message>
     }
     PendingCall one = new PendingCall(call, caller.get(), Context.current().getDeadline());
     one.caller.memory().ifRefused(one::refuse);
-    // Requests one message more than allowed, so that a second request is detected.
+    // Ask gRPC for two request messages, although one is allowed, so that a second is detected.
     call.request(2);
     return one;
   }
 
   /** How long a call may wait for messages if {@code leftMs} remain until its deadline. */
   static long waitMs(long leftMs, long requestTimeoutMs) {
-    // A client's deadline is its long-poll time plus its normal request timeout.
+    // A client's deadline is its long-poll time plus its normal request timeout, so reserve up to
+    // that timeout for the response.
     long marginMs = Math.min(requestTimeoutMs, MAX_MARGIN_MS);
     return Math.max(leftMs / 2, leftMs - marginMs);
   }

@@ -93,7 +93,8 @@ final class TelemetryCalls
       try {
         CallMemoryTracker memory = session.grpcCaller().memory();
         TelemetryCommand command = request.read(memory);
-        // Any other command is a reply to a request that this server never sends.
+        // Only settings are handled. All other commands answer requests that this server never
+        // sends.
         if (command.hasSettings()) {
           Settings answer = settings(session, command.getSettings());
           TelemetryCalls.respond(
@@ -195,8 +196,8 @@ final class TelemetryCalls
     Set<String> left =
         session.applySettings(topics, consumers, node.settings().limits().subscriptions());
     GrpcCaller from = session.grpcCaller();
-    // On a broker, leave the groups that the client no longer names; otherwise the client would
-    // stay in every group that it ever named.
+    // A name server tracks no groups. A broker removes the client from the groups that its new
+    // settings no longer name.
     if (from.services().isNameServer()) {
       return;
     }

@@ -49,7 +49,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
     }
     Listener listener = new Listener(call, caller.get());
     listener.caller.memory().ifRefused(listener::refuse);
-    // Requests one message more than allowed, so that a second request is detected.
+    // Ask gRPC for two request messages, although one is allowed, so that a second is detected.
     call.request(2);
     return listener;
   }

@@ -64,7 +64,10 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
     return of(CREATED, message.answer(receipt), time.nowMs());
   }
 
-  /** Returns the response to an acknowledgement or decision, listing the receipts that failed. */
+  /**
+   * Returns the response to an acknowledgement or decision, which lists the receipts that could not
+   * be processed.
+   */
   RouteResponse settled(List<ReceiptFault> faults) {
     return faults.isEmpty()
         ? of(NO_CONTENT, new byte[0], time.nowMs())

@@ -36,7 +36,10 @@ final class AlibabaRoutes {
   private static final Set<String> PARAMETERS =
       Set.of("consumer", "numOfMessages", "waitseconds", "tag", "trans", "ns");
 
-  /** The lease duration that the SDKs document to their users. */
+  /**
+   * How long a received message is hidden from other consumers: the time that Alibaba's SDKs
+   * document.
+   */
   private static final Duration LEASE = Duration.ofMinutes(5);
 
   private final HttpListenerContext node;

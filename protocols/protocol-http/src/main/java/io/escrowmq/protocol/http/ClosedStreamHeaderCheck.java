@@ -16,8 +16,8 @@ import io.netty.util.internal.PlatformDependent;
  * sections 5.1 and 5.1.1. Stateless.
  *
  * <p>Netty does not track closed streams. It cannot distinguish a request that reuses an old stream
- * id from trailers that crossed the server's reset, and keeps the connection open in both cases.
- * The headers distinguish them: only a request has a method.
+ * id from trailers that the client sent before it received the server's stream reset, and keeps the
+ * connection open in both cases. The headers distinguish them: only a request has a method.
  *
  * <p>This is implemented as a frame logger that logs nothing, because no other hook sees headers
  * before the codec validates them. A custom frame reader would lose the flood protection that the
@@ -79,8 +79,8 @@ final class ClosedStreamHeaderCheck extends Http2FrameLogger {
             connection.remote().lastStreamCreated());
       }
     } else if (stream.state() == Http2Stream.State.HALF_CLOSED_REMOTE && !stream.isResetSent()) {
-      // Netty would treat the headers as a second block of trailers, which has a different error
-      // code.
+      // RFC 9113 requires STREAM_CLOSED here. Netty would treat the headers as a second block of
+      // trailers, and report another error code.
       throw Http2Exception.streamError(
           streamId, Http2Error.STREAM_CLOSED, "headers after the end of stream %d", streamId);
     }

@@ -41,7 +41,7 @@ record HttpCaller(
         .orElse(address);
   }
 
-  /** Returns a copy that is open only while the given condition also holds. */
+  /** Returns a copy whose {@code isOpen()} also requires the given condition. */
   HttpCaller whileOpen(BooleanSupplier further) {
     return new HttpCaller(
         remoteAddress,

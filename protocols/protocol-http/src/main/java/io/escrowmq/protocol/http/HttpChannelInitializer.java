@@ -108,8 +108,8 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
             .setMaxInitialLineLength(MAX_HEADER_BYTES)
             .setMaxHeaderSize(MAX_HEADER_BYTES)
             .setMaxChunkSize(MAX_CHUNK_BYTES);
-    // Netty's combined codec mistakes "100 Continue" for the final response to a request, and
-    // drops the body of the next response if a HEAD request follows.
+    // Decoder and encoder are added separately, because Netty's HttpServerCodec mistakes "100
+    // Continue" for a final response, and then drops a response body if a HEAD request follows.
     pipeline
         .addBefore(LAST, "http-requests", new HttpRequestDecoder(limits))
         .addBefore(LAST, "http-answers", new HttpResponseEncoder());
@@ -123,10 +123,10 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
                 new Http2Settings()
                     .maxConcurrentStreams(MAX_STREAMS)
                     .initialWindowSize(WINDOW_BYTES)
-                    // In HTTP/2 the request target counts as a header.
+                    // Doubled, because in HTTP/2 the URL counts as a header too.
                     .maxHeaderListSize(2 * MAX_HEADER_BYTES))
-            // Without this validation, some requests would be mistaken for the end of another
-            // request, and never answered.
+            // Otherwise a request without its pseudo-headers could be mistaken for trailers, and
+            // never be answered.
             .validateRequiredPseudoHeaders(true)
             .frameLogger(new ClosedStreamHeaderCheck())
             .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param segments the path segments; those in braces are variables
  * @param parameter a query parameter that distinguishes this route from another with the same path;
- *     empty if there is no other
+ *     empty if the route needs no such parameter
  * @param takesKey whether the route accepts an {@link IdempotencyKeyHeader}
  * @param needsQuotaSlot whether the connection counts against the user's quota of connections
  */
@@ -69,7 +69,10 @@ record HttpRoute(
     return new HttpRoute(method, segments, parameter, kind, handler, true, needsQuotaSlot);
   }
 
-  /** Returns a copy for a route that sends or receives messages. */
+  /**
+   * Returns a copy whose connections count against the user's connection quota. For routes that
+   * send or receive messages.
+   */
   HttpRoute withQuotaSlot() {
     return new HttpRoute(method, segments, parameter, kind, handler, takesKey, true);
   }

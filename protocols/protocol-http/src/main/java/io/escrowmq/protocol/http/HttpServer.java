@@ -89,7 +89,10 @@ final class HttpServer implements ProtocolServer {
     httpChannelInitializer.initChannel(channel);
   }
 
-  /** Closes idle and stalled connections, and returns the credits of expired leases. */
+  /**
+   * Closes idle connections, and gives push consumers back the flow-control credits of messages
+   * whose leases have expired.
+   */
   private void checkConnections() {
     pushRoutes.expireLeases();
     long now = node.context().time().nanos();

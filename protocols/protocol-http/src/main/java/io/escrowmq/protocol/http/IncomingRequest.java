@@ -79,8 +79,8 @@ final class IncomingRequest {
   }
 
   /**
-   * Returns the body without its Content-Encoding. The decompressed bytes count against the size
-   * limit and the memory for requests. May be called on any thread.
+   * Returns the body, decompressed if the request has a Content-Encoding. The decompressed bytes
+   * count against the size limit and the memory for requests. May be called on any thread.
    */
   ByteBuffer decode(ByteBuffer received) {
     return ContentEncoding.of(head.headers())
@@ -126,10 +126,10 @@ final class IncomingRequest {
   }
 
   /**
-   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's
-   * Java SDK is an exception: it always expects 100 Continue, and after an early rejection it
-   * sometimes reports only that the connection closed. That SDK may therefore send a short body
-   * first, and is rejected afterwards.
+   * Returns whether a client that expects 100 Continue is sent the rejection at once, before its
+   * body. Alibaba's Java SDK always expects 100 Continue, and after an early rejection sometimes
+   * reports only a closed connection. Its requests are therefore rejected after the body, unless
+   * the body exceeds {@code MAX_DROPPED_BYTES}.
    */
   boolean isRefusedAtOnce() {
     return refusal != null

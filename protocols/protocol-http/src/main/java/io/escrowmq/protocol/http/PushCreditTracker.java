@@ -23,7 +23,7 @@ final class PushCreditTracker {
   @FunctionalInterface
   interface Consumer {
 
-    /** Returns one credit to the consumer. */
+    /** Gives one credit back to the consumer, which may then be sent one more message. */
     void credit();
   }
 
@@ -51,14 +51,17 @@ final class PushCreditTracker {
   }
 
   /**
-   * Returns the credits of messages that were acknowledged, retried or dead-lettered, on any
+   * Gives back the credits of messages that were acknowledged, retried or dead-lettered, on any
    * connection.
    */
   void settled(String group, List<Delivery> deliveries) {
     deliveries.forEach(delivery -> returnCredit(new LeasedMessage(group, delivery)));
   }
 
-  /** Extends the leases of these messages, and of all messages that were delivered with them. */
+  /**
+   * Records the new lease end of these messages, and of all messages of the same queue that were
+   * delivered with them, because those share the lease.
+   */
   void extended(String group, List<Delivery> deliveries, Duration lease) {
     long end = time.nanos() + lease.toNanos();
     Set<LeasedMessage> longer =
@@ -76,7 +79,7 @@ final class PushCreditTracker {
     }
   }
 
-  /** Returns the credits of messages whose leases have expired. Call periodically. */
+  /** Gives back the credits of messages whose leases have expired. Call periodically. */
   void expireLeases() {
     long now = time.nanos();
     leases.forEach((message, lease) -> {

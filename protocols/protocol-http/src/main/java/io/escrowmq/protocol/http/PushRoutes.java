@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The routes that push messages to consumers, within each consumer's credits. Thread-safe. */
+/**
+ * The routes that push messages to consumers, limited by each consumer's credits: the number of
+ * unacknowledged messages that the consumer allows. Thread-safe.
+ */
 final class PushRoutes {
 
   static final int MAX_CREDITS = 1_000;
@@ -108,7 +111,7 @@ final class PushRoutes {
         "");
   }
 
-  /** Returns the credits of expired leases. Call periodically. */
+  /** Gives consumers back the credits of messages whose leases have expired. Call periodically. */
   void expireLeases() {
     pushCreditTracker.expireLeases();
   }

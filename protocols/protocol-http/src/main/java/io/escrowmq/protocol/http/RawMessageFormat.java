@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Returns one message as the body of the response, with its metadata in headers. A CloudEvent thus
- * arrives in the mode in which it was sent. Stateless.
+ * arrives in the content mode (binary or structured) in which it was sent. Stateless.
  */
 final class RawMessageFormat implements ReceiveRoutes.ResponseFormat {
 

@@ -30,7 +30,8 @@ final class ReceiptRoutes {
   /**
    * The result of a request.
    *
-   * @param status absent if all receipts succeeded, as are the next three fields
+   * @param status the HTTP status; like {@code code}, {@code detail} and {@code hint}, absent if
+   *     the action succeeded for every receipt
    * @param outcomes one for each receipt, in request order
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -112,7 +113,7 @@ final class ReceiptRoutes {
                 .thenApply(PopServices.Changed::outcome));
   }
 
-  /** Makes the messages dead letters of the group. */
+  /** Moves the messages to the group's dead-letter topic. */
   CompletionStage<RouteResponse> deadLetter(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
     ReceiptBatch batch = batchOf(request, fields);
@@ -120,7 +121,10 @@ final class ReceiptRoutes {
     return each(batch, delivery -> batch.popping().leases().giveUp(batch.group(), delivery));
   }
 
-  /** Returns the credits of the settled messages to their push consumer. */
+  /**
+   * Once {@code answer} completes, gives the flow-control credits of the batch's messages back to
+   * the push consumers that held them.
+   */
   private <T> CompletionStage<T> settled(ReceiptBatch batch, CompletionStage<T> answer) {
     return answer.thenApply(it -> {
       pushCreditTracker.settled(batch.group(), batch.deliveries());

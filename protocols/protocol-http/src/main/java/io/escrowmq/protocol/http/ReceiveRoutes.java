@@ -178,7 +178,10 @@ final class ReceiveRoutes {
   private record PendingPop(
       PopServices popping, PopRequest pop, String broker, ResponseFormat responseFormat) {
 
-    /** Makes messages that the consumer did not receive available to others immediately. Blocks. */
+    /**
+     * Makes messages that the consumer did not receive available to other consumers immediately.
+     * Blocks.
+     */
     void releaseLeases(List<Delivery> deliveries) {
       PollingConsumer.releaseLeases(popping, pop, deliveries);
     }

@@ -35,7 +35,10 @@ record RoutedRequest(
     return ContentType.of(headers.get(HttpHeaderNames.CONTENT_TYPE));
   }
 
-  /** Returns whether the request can be handled on the event loop, without processing its body. */
+  /**
+   * Returns whether the request can be handled on the event loop: the route does not block, and the
+   * body needs neither decompression nor parsing as a CloudEvent.
+   */
   boolean runsOnEventLoop() {
     return route.kind() == HttpRoute.Kind.NON_BLOCKING
         && ContentEncoding.of(headers).isEmpty()

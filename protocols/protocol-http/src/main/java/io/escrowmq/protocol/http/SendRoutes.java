@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The routes with which producers send messages. */
 final class SendRoutes {
 
-  /** The group of producers that specify none. */
+  /** The producer group that is used if a request names no group. */
   static final String DEFAULT_GROUP = "EMQ_HTTP";
 
   private static final int MAX_MESSAGES = 1_000;
@@ -73,7 +73,8 @@ final class SendRoutes {
   }
 
   /**
-   * Sends one JSON message, or an array or lines of messages that succeed or fail independently.
+   * Sends one JSON message, or several given as a JSON array or as JSON Lines. Each message
+   * succeeds or fails independently.
    */
   CompletionStage<RouteResponse> sendJson(RoutedRequest request, ByteBuffer body) {
     MetadataHeaders metadata = new MetadataHeaders(request.headers());

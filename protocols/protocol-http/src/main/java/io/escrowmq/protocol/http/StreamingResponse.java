@@ -44,7 +44,10 @@ final class StreamingResponse {
   private final AtomicLong unsentReplyBytes = new AtomicLong();
   private final List<Runnable> sentListeners = new CopyOnWriteArrayList<>();
 
-  /** The expected size of the next message: that of the largest recent one. */
+  /**
+   * The expected size of the next message: the size of the largest recent message, halved with each
+   * later message.
+   */
   private final AtomicInteger expectedBytes = new AtomicInteger(WINDOW_BYTES);
 
   /** The wire format of the stream. */

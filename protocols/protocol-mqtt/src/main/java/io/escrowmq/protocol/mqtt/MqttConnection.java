@@ -282,7 +282,10 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     mqttContext.faults().report(kind, mqttClientState.address, reason);
   }
 
-  /** Logs a rejection; MQTT 3.1.1 cannot report the reason to the client. Thread-safe. */
+  /**
+   * Logs why a request was rejected. For an MQTT 3.1.1 client the log is the only record, because
+   * that version cannot send the reason. Thread-safe.
+   */
   void report(BrokerException refusal) {
     logFault(
         refusal.code() == ErrorCode.NO_PERMISSION
@@ -369,8 +372,8 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Closes the connection if it is idle, its user is no longer valid, or it is stalled while memory
-   * is exhausted. Called once a second, on any thread.
+   * Closes the connection if it is idle, its user is no longer valid, or the client has stopped
+   * reading while the memory for unsent messages is exhausted. Called once a second, on any thread.
    */
   void checkHealth(long nowNanos) {
     long idleTimeout = mqttClientState.idleTimeoutNanos;

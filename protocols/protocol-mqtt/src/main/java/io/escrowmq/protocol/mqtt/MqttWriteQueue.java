@@ -31,7 +31,7 @@ final class MqttWriteQueue implements DeviceConnection {
    */
   private static final int MAX_UNSENT_BYTES = 256 * 1024;
 
-  /** Beyond this limit, the server stops reading from a client that does not read its responses. */
+  /** The server stops reading from a client that has left this many response packets unread. */
   private static final int MAX_UNSENT_RESPONSES = 1_000;
 
   private static final int PACKET_BYTES = 16;

@@ -44,7 +44,10 @@ final class PublishHandler {
   private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
   private final Map<Integer, String> aliases = new HashMap<>(0);
 
-  /** The topics that did not exist when a pending message was published. */
+  /**
+   * The topics of pending messages that must wait for their topic to be created. Later messages to
+   * these topics are held back, so that they cannot overtake.
+   */
   private final Set<String> missingTopics = new HashSet<>(0);
 
   private final AtomicBoolean scheduled = new AtomicBoolean();

@@ -66,8 +66,8 @@ final class PublishLingerPolicy {
         inBurst = countAndCheckBusy(nowNanos);
       }
       lastMessageNanos = nowNanos;
-      // The client's further messages within the linger time wait too. Writing one of them at once
-      // would also flush the waiting messages of all other clients.
+      // The client's further messages within the linger time wait too. Writing one of them
+      // immediately would also flush the waiting messages of all other clients.
       return inBurst && nowNanos - burstStartNanos < lingerNanos;
     }
   }

@@ -80,7 +80,10 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
     }
   }
 
-  /** Skips the pong if the client is not reading; one pong may answer several pings. */
+  /**
+   * Answers a ping, unless the client is not reading. WebSocket allows a later pong to answer
+   * several pings.
+   */
   private static void pong(ChannelHandlerContext context, PingWebSocketFrame ping) {
     if (context.channel().isWritable()) {
       var _ = context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));

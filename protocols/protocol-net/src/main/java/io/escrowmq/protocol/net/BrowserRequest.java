@@ -28,8 +28,8 @@ public record BrowserRequest(String method, Function<String, @Nullable String> h
   }
 
   /**
-   * Hides the header {@code Sec-Fetch-Mode}, with which {@link PageRules} would allow a link from
-   * another site. The port has no page that a link could lead to.
+   * Returns a header's value, but null for {@code Sec-Fetch-Mode}. {@link PageRules} uses that
+   * header to allow users to follow links from other sites, and this port has no page to link to.
    */
   @Override
   public @Nullable String header(String name) {

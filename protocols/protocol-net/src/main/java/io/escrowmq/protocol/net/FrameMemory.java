@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
  * process. Thread-safe.
  *
  * <p>Two further limits keep a single peer from exhausting the memory: unauthenticated connections
- * together get at most half of the total, and one address gets at most half of each limit. A single
- * frame may exceed a limit against which nothing else is reserved.
+ * together get at most half of the total, and one address gets at most half of each limit. A limit
+ * does not apply to a frame if nothing else counts against that limit, so that one large frame can
+ * always be received.
  */
 public final class FrameMemory {
 
@@ -22,7 +23,7 @@ public final class FrameMemory {
   private final Pool all = new Pool();
   private final Pool unauthenticated = new Pool();
 
-  /** The bytes reserved against a common limit. */
+  /** The bytes that a set of connections has reserved, in total and by peer address. */
   private static final class Pool {
     private final Map<InetAddress, Long> byAddress = new HashMap<>();
     private long taken;

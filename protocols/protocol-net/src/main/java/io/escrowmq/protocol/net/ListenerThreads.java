@@ -81,7 +81,8 @@ public final class ListenerThreads implements AutoCloseable {
     loops
         .shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly();
-    // Stopped last, because closing a connection submits a task that notifies the broker.
+    // The blocking executor stops last, because closing a connection submits a task that notifies
+    // the broker.
     blocking.shutdown();
     try {
       if (!blocking.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

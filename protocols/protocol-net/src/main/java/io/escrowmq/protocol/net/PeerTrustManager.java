@@ -14,8 +14,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Verifies the certificate of another server of the cluster. Like the members of a replicated
- * store, it checks the signer and not the host name, because routes name servers by their IP
+ * Verifies the certificate of another server of the cluster. Only the signer is checked, and not
+ * the host name (as between the members of a Raft store), because routes name servers by their IP
  * addresses.
  */
 public final class PeerTrustManager extends X509ExtendedTrustManager {

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The listener settings of a protocol whose clients may be browsers, and which inherits its
- * certificate as described in {@link SecondaryListenerRules}.
+ * The listener settings of a protocol whose clients may be browsers, and which by default uses the
+ * certificate of the remoting protocol; see {@link SecondaryListenerRules}.
  *
  * @param certificate present if connections can be encrypted
  * @param plain whether unencrypted connections are allowed

@@ -9,9 +9,9 @@ import java.util.Optional;
 
 /**
  * Derives the listener options of a protocol that is served in addition to RocketMQ's remoting
- * protocol. Unset options follow from the remoting settings, so that a server that has served only
- * remoting keeps working unchanged. The protocol must have the options {@code port}, {@code
- * tls-certificate} and {@code tls-key}.
+ * protocol. If unset, the certificate and a port of 0 are taken from the remoting settings, so that
+ * a configuration written only for remoting needs no changes. The protocol must have the options
+ * {@code port}, {@code tls-certificate} and {@code tls-key}.
  *
  * @param protocol the id of the protocol
  */
@@ -66,8 +66,8 @@ public record SecondaryListenerRules(String protocol) {
 
   /**
    * Returns whether the server appears as several brokers and this protocol has no configured port.
-   * The protocol is then off. With default ports, a listener whose port is in use would be skipped,
-   * and clients would silently miss the queues of that listener's broker.
+   * The protocol is then off. Each broker needs its own listener, and a default port that is in use
+   * is skipped, so clients could silently miss one broker's queues.
    */
   private boolean lacksPort(ServerPlan plan) {
     return plan.isOn(protocol) && plan.severalBrokers() && port(plan).isEmpty();

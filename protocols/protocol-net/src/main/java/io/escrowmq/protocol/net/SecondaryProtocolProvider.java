@@ -6,8 +6,9 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 
 /**
- * A protocol that is served in addition to RocketMQ's remoting protocol. Such a protocol identifies
- * the caller of each broker call, and its advertised address applies only to its own clients.
+ * A protocol that is served in addition to RocketMQ's remoting protocol. Such a protocol tells the
+ * broker which user makes each call. Its advertised address is given only to its own clients, and
+ * does not identify the broker.
  */
 public abstract class SecondaryProtocolProvider implements ProtocolProvider {
 
@@ -15,7 +16,10 @@ public abstract class SecondaryProtocolProvider implements ProtocolProvider {
   private final List<StorageOption> options;
   private final ListenerRules listeners;
 
-  /** Creates a provider that returns these values from the methods of the same names. */
+  /**
+   * Creates a provider with fixed results for {@code id()}, {@code options()} and {@code
+   * listeners()}.
+   */
   protected SecondaryProtocolProvider(
       String id, List<StorageOption> options, ListenerRules listeners) {
     this.id = id;

@@ -32,7 +32,7 @@ public enum TrafficMetric {
   READING_PAUSES_TOTAL,
   /** gRPC clients that have an open telemetry stream. */
   CLIENTS,
-  /** gRPC calls that have no response yet, without long polls. */
+  /** gRPC calls that have no response yet, not counting long polls. */
   CALLS_IN_FLIGHT,
 
   /** Long polls of gRPC and HTTP consumers that wait for messages. */

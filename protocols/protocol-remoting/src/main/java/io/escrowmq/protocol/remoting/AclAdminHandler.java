@@ -136,8 +136,8 @@ final class AclAdminHandler {
   }
 
   /**
-   * Deletes the entries for the given resources. If no resource is given, deletes all entries of
-   * both policies.
+   * Deletes the entries for the given resources. If no resource is given, deletes all of the user's
+   * entries, both custom and default.
    */
   private RemotingResponse deleteAcl(String user, Policy policy, List<ResourcePattern> resources) {
     services.authority().requireRole(Role.ADMIN);

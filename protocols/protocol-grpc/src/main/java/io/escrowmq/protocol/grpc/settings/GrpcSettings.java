@@ -19,7 +19,8 @@ import java.util.Optional;
  *
  * @param port 0 picks a free port
  * @param certificate empty for a self-signed certificate
- * @param authority the file of the authority that signs the other servers' certificates
+ * @param authority the PEM file of the certificate authority that signs the other servers'
+ *     certificates
  */
 public record GrpcSettings(
     ListenerConfig listener,

@@ -12,10 +12,12 @@ import java.util.stream.Collectors;
  */
 public final class AlibabaPropertyCodec {
 
-  /** The keys by which operators find the message. */
+  /** The property with the keys by which operators find the message. */
   public static final String KEYS = "KEYS";
 
-  /** Messages with the same ordering key are delivered in order. */
+  /**
+   * The property with the ordering key. Messages with the same ordering key are delivered in order.
+   */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
   /** The earliest delivery time, in milliseconds since the epoch. */

@@ -109,7 +109,7 @@ final class FlatXml {
   }
 
   private static List<Element> elements(String root, XMLStreamReader in) throws XMLStreamException {
-    // Text in place of an element, or the reverse, throws an exception.
+    // The parser enforces the flat form: nextTag throws on text, and getElementText on an element.
     int first = in.nextTag();
     if (first != XMLStreamConstants.START_ELEMENT || !in.getLocalName().equals(root)) {
       throw refused("The root element of the body is not '" + root + "'");

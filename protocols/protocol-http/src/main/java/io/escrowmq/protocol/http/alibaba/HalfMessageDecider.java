@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
 public record HalfMessageDecider(TransactionServices transactions, String topic, String clientId) {
 
   /**
-   * Returns the handle of a newly sent half message, in the format that the server uses elsewhere.
+   * Returns the handle of a newly sent half message, as the text of its {@code HoldId}, which is
+   * also how transaction lists show the handle.
    */
   static String handle(SendReceipt receipt) {
     return new HoldId(receipt.positions().getFirst(), receipt.queueOffset()).toString();
@@ -37,7 +38,10 @@ public record HalfMessageDecider(TransactionServices transactions, String topic,
     }
   }
 
-  /** Applies the same decision to all handles, and completes with those that failed. */
+  /**
+   * Applies the same decision to all handles, and completes with a fault for each handle whose
+   * decision failed.
+   */
   public CompletionStage<List<ReceiptFault>> decide(Decision decision, List<String> handles) {
     List<CompletableFuture<Optional<ReceiptFault>>> faults =
         handles.stream().map(handle -> decide(decision, handle).toCompletableFuture()).toList();

@@ -139,7 +139,10 @@ public final class HalfMessagePoller {
             .map(message -> new DueHalfMessage(entry.handle(), message, it.times(), it.firstMs())));
   }
 
-  /** Leases a message; empty if it is still leased. */
+  /**
+   * Reserves the half message for one producer for {@code LEASE_DURATION}. Returns empty if an
+   * earlier reservation has not expired.
+   */
   private synchronized Optional<CheckLease> next(String handle) {
     CheckLease last = leases.get(handle);
     long now = time.nanos();

@@ -11,7 +11,7 @@ public record ReceiptFault(String receipt, String code, String message) {
 
   static final String RECEIPT = "ReceiptHandle";
 
-  /** The lease has expired, or the message no longer exists. */
+  /** The error code for a receipt whose lease has expired or whose message no longer exists. */
   static final String GONE = "MessageNotExist";
 
   private static final String INVALID_RECEIPT = "ReceiptHandleError";
@@ -39,7 +39,10 @@ public record ReceiptFault(String receipt, String code, String message) {
     return faults;
   }
 
-  /** Returns the fault for a receipt that was never issued for such a message. */
+  /**
+   * Returns the fault for a receipt that is malformed, or that this server did not issue to the
+   * caller's group.
+   */
   static ReceiptFault unknown(String receipt) {
     return new ReceiptFault(
         receipt, INVALID_RECEIPT, "No message was delivered here with this receipt.");
@@ -54,7 +57,7 @@ public record ReceiptFault(String receipt, String code, String message) {
     return receipts;
   }
 
-  /** Serializes the faults; all other receipts succeeded. */
+  /** Serializes the faults as the XML response. Receipts that succeeded are not listed. */
   public static byte[] answer(List<ReceiptFault> faults) {
     XmlDocumentWriter xml = new XmlDocumentWriter("Errors");
     for (ReceiptFault fault : faults) {

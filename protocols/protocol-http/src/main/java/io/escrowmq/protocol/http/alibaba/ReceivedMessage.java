@@ -30,8 +30,8 @@ public record ReceivedMessage(
   public record DeliveryTimes(long bornMs, long firstMs, long nextMs, int times) {}
 
   /**
-   * Returns a copy as a half message (an undecided transactional message), with the handle that its
-   * producer uses to commit or roll it back.
+   * Returns a copy that represents a half message: its receipt is the handle with which the
+   * producer commits or rolls back.
    */
   public ReceivedMessage asHalf(String handle, long firstMs, int times) {
     DeliveryTimes asked =

@@ -8,7 +8,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class XmlDocumentWriter {
 
-  /** The Java SDK does not recognize an error in any other namespace. */
+  /**
+   * The XML namespace of all responses. Alibaba's Java SDK recognizes errors only in this
+   * namespace.
+   */
   private static final String NAMESPACE = "http://mq.aliyuncs.com/doc/v1";
 
   private static final int REPLACEMENT = 0xFFFD;

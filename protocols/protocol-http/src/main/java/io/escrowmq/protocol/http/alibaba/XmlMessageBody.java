@@ -9,14 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message body in a form that XML can carry. A body that is not text, or has characters that XML
- * forbids, is Base64-encoded; the property {@link #ENCODING} indicates that in both directions.
+ * forbids, is Base64-encoded; the property {@link #ENCODING} marks such a body, in both requests
+ * and responses.
  */
 public record XmlMessageBody(String text, boolean base64) {
 
   static final String ENCODING = "EMQ_BODY";
   static final String BASE64 = "base64";
 
-  /** Wraps a text body. */
+  /**
+   * Returns the XML form of a text body: the text itself, or Base64 if the text has characters that
+   * XML forbids.
+   */
   public static XmlMessageBody of(String text) {
     return XmlDocumentWriter.canRepresent(text)
         ? new XmlMessageBody(text, false)

@@ -14,8 +14,8 @@ import java.util.Set;
  * Binding for CloudEvents, section 3.1.3.2). Stateless.
  *
  * <p>Some SDKs, such as Java's, ignore the percent-encoding that the binding requires. To work with
- * them, this class encodes as few characters as possible, takes a header that is not validly
- * encoded literally, and leaves the escapes in URI attributes unchanged.
+ * them, this class encodes as few characters as possible, uses a header value as it is if its
+ * encoding is invalid, and leaves the escapes in URI attributes unchanged.
  */
 final class CloudEventHeaderCodec {
 
@@ -25,7 +25,7 @@ final class CloudEventHeaderCodec {
   private CloudEventHeaderCodec() {}
 
   /**
-   * Returns the attribute's value.
+   * Decodes a header value into the value of the CloudEvents attribute.
    *
    * @param header the header's value, with one character for each byte
    */
@@ -49,7 +49,7 @@ final class CloudEventHeaderCodec {
     }
   }
 
-  /** Returns the header's value, which has only printable ASCII characters. */
+  /** Encodes an attribute's value as a header value, which has only printable ASCII characters. */
   static String encode(String name, String value) {
     byte[] bytes = value.getBytes(UTF_8);
     StringBuilder header = new StringBuilder();
@@ -63,7 +63,10 @@ final class CloudEventHeaderCodec {
     return header.toString();
   }
 
-  /** Returns whether a reader of the header would refuse or remove the byte. */
+  /**
+   * Returns whether a reader of the header would reject or remove the byte: a non-printable byte, a
+   * leading or trailing space, or a quote that encloses the value.
+   */
   private static boolean isAltered(byte[] bytes, int at) {
     byte next = bytes[at];
     boolean outermost = at == 0 || at == bytes.length - 1;

@@ -47,7 +47,7 @@ public final class ConnectionRelay {
   private final Executor blocking;
   private final Duration handshakeTimeout;
 
-  /** The connections to the broker, with their target addresses. */
+  /** The open connections to the device broker, each with the address to which it was made. */
   private final Map<Channel, InetSocketAddress> relayed = new ConcurrentHashMap<>();
 
   private final AtomicBoolean reachable = new AtomicBoolean(true);
@@ -70,8 +70,8 @@ public final class ConnectionRelay {
   }
 
   /**
-   * Relays a new connection. If no server currently serves the broker, the connection is closed,
-   * and the device retries.
+   * Relays a new connection. If no server currently runs the device broker, the connection is
+   * closed, and the device retries.
    */
   public void relay(Channel client) {
     client.config().setAutoRead(false);
@@ -218,8 +218,8 @@ public final class ConnectionRelay {
   }
 
   /**
-   * Closes the connections to a server that no longer owns the broker, since that server may never
-   * close them. Blocks.
+   * Closes the connections to a server that no longer runs the device broker, since that server may
+   * never close them. Blocks.
    */
   public void closeStaleConnections() {
     if (relayed.isEmpty()) {

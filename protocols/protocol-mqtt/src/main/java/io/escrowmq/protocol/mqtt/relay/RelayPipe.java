@@ -66,8 +66,8 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Resumes reading from the target, whose bytes are written to the source, when the source is
-   * writable again.
+   * Ends the back pressure on the opposite direction: once the source channel is writable again,
+   * reading from the target resumes.
    */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {

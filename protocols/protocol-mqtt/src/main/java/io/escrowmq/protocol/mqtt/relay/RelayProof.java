@@ -15,11 +15,14 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * The challenge-response proof with which a server identifies the client whose connection it relays
  * ({@code docs/formats/devices.md}). The device broker sends a nonce, and receives the client's
- * address with an HMAC of both, under a key that only the servers of this cluster have. Stateless.
+ * address with an HMAC of nonce and address, under a key that only the servers of this cluster
+ * have. Stateless.
  */
 public final class RelayProof {
 
-  /** The purpose under which the cluster key is requested. */
+  /**
+   * The label that is passed to {@code DeviceCluster.key} to obtain the HMAC key for these proofs.
+   */
   public static final String PURPOSE = "mqtt-relay";
 
   static final int CHALLENGE_BYTES = 16;

@@ -11,10 +11,11 @@ import java.util.OptionalLong;
 public sealed interface MqttPacket {
 
   /**
-   * CONNECT.
+   * A CONNECT packet, with which the client logs in and starts or resumes its session.
    *
    * @param keepAliveSeconds 0 for no limit
-   * @param connectProperties for 3.1.1, the values that the flags imply
+   * @param connectProperties for 3.1.1, which has no properties, the defaults and the session
+   *     expiry that the clean session flag implies
    */
   record Connect(
       MqttVersion version,
@@ -27,7 +28,7 @@ public sealed interface MqttPacket {
       String password)
       implements MqttPacket {
 
-    /** Omits the password. */
+    /** Describes the packet without its password, so that logs never contain the password. */
     @Override
     public String toString() {
       return "CONNECT of " + clientId + " with " + version;
@@ -46,36 +47,38 @@ public sealed interface MqttPacket {
       long expirySeconds, int receiveMaximum, long maxPacketBytes, boolean wantsReasons) {}
 
   /**
-   * PUBLISH.
+   * A PUBLISH packet, which carries a message from the client.
    *
    * @param message has an empty path if the alias replaces the path
    * @param alias 0 for none
    */
   record Publish(DeviceMessage message, int packetId, int alias) implements MqttPacket {}
 
-  /** PUBACK. */
+  /** A PUBACK packet: the client acknowledges a QoS 1 message. */
   record PubAck(int packetId) implements MqttPacket {}
 
-  /** PUBREC. */
+  /** A PUBREC packet: the client has received a QoS 2 message, and accepts or rejects it. */
   record PubRec(int packetId, boolean accepted) implements MqttPacket {}
 
-  /** PUBREL. */
+  /** A PUBREL packet: the client releases the packet id of a QoS 2 message that it published. */
   record PubRel(int packetId) implements MqttPacket {}
 
-  /** PUBCOMP. */
+  /**
+   * A PUBCOMP packet: the client confirms the server's PUBREL, which completes a QoS 2 delivery.
+   */
   record PubComp(int packetId) implements MqttPacket {}
 
-  /** SUBSCRIBE. */
+  /** A SUBSCRIBE packet, with one request for each topic filter. */
   record Subscribe(int packetId, List<SubscribeRequest> requests) implements MqttPacket {}
 
-  /** UNSUBSCRIBE. */
+  /** An UNSUBSCRIBE packet, with the topic filters to remove. */
   record Unsubscribe(int packetId, List<String> filters) implements MqttPacket {}
 
-  /** PINGREQ. */
+  /** A PINGREQ packet, the client's keep-alive ping. */
   record PingReq() implements MqttPacket {}
 
   /**
-   * DISCONNECT.
+   * A DISCONNECT packet, with which the client announces that it closes the connection.
    *
    * @param keepsWill whether the will is to be published
    * @param expirySeconds a new session expiry, if present

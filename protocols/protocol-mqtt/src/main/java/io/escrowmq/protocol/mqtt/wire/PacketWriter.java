@@ -43,7 +43,7 @@ public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReas
       int maxPacketBytes,
       int aliases) {}
 
-  /** CONNACK. */
+  /** Encodes a CONNACK that accepts the client. */
   public byte[] connAck(ConnAck connAck) {
     ByteWriter properties = new ByteWriter();
     properties.int8(MqttProperty.RECEIVE_MAXIMUM.id).int16(connAck.receiveMaximum());
@@ -74,7 +74,7 @@ public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReas
         : NOTHING;
   }
 
-  /** PUBACK or PUBREC. */
+  /** Encodes the acknowledgement of a stored message: PUBACK for QoS 1, PUBREC for QoS 2. */
   public static byte[] publishAck(int qos, int packetId) {
     return packetWithIdOnly(qos == 1 ? 0x40 : 0x50, packetId);
   }
@@ -85,17 +85,19 @@ public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReas
     return withReasonString(qos == 1 ? 0x40 : 0x50, head, wantsReasons ? text : "", NOTHING);
   }
 
-  /** PUBREL. */
+  /**
+   * Encodes a PUBREL, which releases the packet id of a QoS 2 message that the client has received.
+   */
   public static byte[] pubRel(int packetId) {
     return packetWithIdOnly(0x62, packetId);
   }
 
-  /** PUBCOMP. */
+  /** Encodes a PUBCOMP, the response to the client's PUBREL. */
   public static byte[] pubComp(int packetId) {
     return packetWithIdOnly(0x70, packetId);
   }
 
-  /** PINGRESP. */
+  /** Encodes a PINGRESP, the response to a keep-alive ping. */
   public static byte[] pingResp() {
     return new byte[] {(byte) 0xD0, 0};
   }
@@ -105,7 +107,7 @@ public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReas
   }
 
   /**
-   * SUBACK.
+   * Encodes a SUBACK, the response to a SUBSCRIBE.
    *
    * @param codes for each filter the granted QoS, or the code of a {@link ReasonCode}
    * @param text the reason why filters were rejected
@@ -118,7 +120,7 @@ public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReas
         0x90, new ByteWriter().int16(packetId).toArray(), wantsReasons ? text : "", tail.toArray());
   }
 
-  /** UNSUBACK. */
+  /** Encodes an UNSUBACK, which in MQTT 5.0 reports for each filter whether it existed. */
   public byte[] unsubAck(int packetId, List<Boolean> existed) {
     ByteWriter tail = new ByteWriter();
     if (version == MqttVersion.V5) {
