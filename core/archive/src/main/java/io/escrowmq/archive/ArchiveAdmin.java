@@ -159,7 +159,7 @@ public final class ArchiveAdmin {
   }
 
   /**
-   * Stops archiving a topic, and gives up the messages that only the archive has.
+   * Stops archiving a topic. Messages that exist only in the archive become unreadable.
    *
    * @return the number of messages that consumers can no longer read
    */

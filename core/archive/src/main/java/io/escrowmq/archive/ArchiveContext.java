@@ -73,8 +73,9 @@ record ArchiveContext(
               throw e;
             }
             if (part < 0) {
-              // Verify the bucket before reporting damage. With a wrong bucket address every object
-              // appears to be missing, and consumers must not skip such objects.
+              // Check the bucket's marker object before reporting damage. With a wrong bucket
+              // address every object appears to be missing, and consumers must not skip such
+              // objects.
               new BucketMarker(this).require();
             }
             throw e.withContents(topic, row.firstStoreMs(), row.lastStoreMs());

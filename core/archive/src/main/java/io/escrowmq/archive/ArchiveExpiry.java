@@ -112,9 +112,9 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
   }
 
   /**
-   * Returns the lowest offset whose object must be kept. Objects that were uploaded from {@link
-   * LocalBlocks} count too, although reads use them only once the upload has reached the engine's
-   * own messages.
+   * Returns the lowest offset whose object must be kept. The bounds include the queue's {@link
+   * LocalBlocks}, so that objects uploaded from those blocks are kept. Reads use such objects only
+   * after the upload has reached the engine's minimum offset.
    */
   private long firstNeededOffset(QueueId queue) {
     return context.bounds(queue, context.localLog(queue).bounds(queue)).min();

@@ -63,7 +63,10 @@ final class ArchiveMonitor {
     DELETE
   }
 
-  /** The damaged part of an object: the position of a block, or a negative constant. */
+  /**
+   * The damage of an object. {@code part} is the byte position of the damaged block, or negative if
+   * the damage was found while fetching or verifying the object.
+   */
   private record Damage(long part, ArchiveProblem problem) {}
 
   ArchiveMonitor(ArchiveCatalog catalog, TimeSource time, Duration maxWait) {
@@ -126,7 +129,7 @@ final class ArchiveMonitor {
     }
   }
 
-  /** Forgets the damage of an object that was verified or is no longer needed. */
+  /** Removes the damage report of an object that has passed verification or is no longer needed. */
   void clearDamage(String object) {
     damaged.remove(object);
   }

@@ -23,7 +23,10 @@ public record ArchiveProblem(Kind kind, String detail, String remedy) {
     UNREACHABLE,
     /** An object is missing or does not match its checksum. */
     DAMAGED,
-    /** A message has waited for its upload for more than twice the configured time. */
+    /**
+     * A message has waited for its upload for more than twice {@code ArchiveOptions.maxWait}, and
+     * for more than a minute.
+     */
     BEHIND,
     /** More than 2,000 archived topics have messages. */
     TOO_MANY_TOPICS

@@ -38,8 +38,8 @@ record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueRe
     others.keySet().removeIf(queue -> context.policy().isArchived(queue.topic()));
     Map<QueueId, Long> kept = new HashMap<>(others.isEmpty() ? Map.of() : broker.keptFrom(others));
     expiringBelow.forEach((queue, end) -> {
-      // Check the policy again. The call to the broker can take minutes, and a topic may become
-      // archived meanwhile because its compaction is turned off.
+      // Check the policy again: broker.keptFrom can take minutes, and a topic becomes archived if
+      // its compaction is turned off meanwhile.
       boolean archived = !others.containsKey(queue) || context.policy().isArchived(queue.topic());
       long uploaded = context.catalog().range(queue).max();
       if (archived && uploaded < end) {

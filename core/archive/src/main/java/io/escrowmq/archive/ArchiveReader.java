@@ -50,7 +50,10 @@ final class ArchiveReader {
       return new PartKey(index.topic(), row.name(), first.position());
     }
 
-    /** Returns the blocks that are fetched together with this one. */
+    /**
+     * Returns the blocks that one request fetches: those of the same queue that start in the same
+     * {@code RANGE_BYTES} section of the object as {@code block}.
+     */
     List<BlockEntry> range() {
       return index.blocks().stream()
           .filter(it ->
@@ -78,10 +81,10 @@ final class ArchiveReader {
   }
 
   /**
-   * Returns the block with an archived offset.
+   * Returns the archived block that contains the offset.
    *
-   * @param prefetchBelow the following range is fetched in the background if it starts below this
-   *     offset
+   * @param prefetchBelow the queue's next range of blocks is fetched in the background if it starts
+   *     below {@code prefetchBelow}
    */
   MessageBlock block(QueueId queue, long offset, long prefetchBelow) {
     BlockLocation location = locate(queue, offset);

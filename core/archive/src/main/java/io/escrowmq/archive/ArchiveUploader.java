@@ -51,7 +51,10 @@ final class ArchiveUploader {
    */
   private final Map<String, Double> bytesPerMessage = new ConcurrentHashMap<>();
 
-  /** The compressed blocks of an object, and the messages of its backlog that did not fit. */
+  /**
+   * The compressed blocks of an object. {@code rest} is the part of the topic's backlog that did
+   * not fit into the object.
+   */
   record PreparedObject(ObjectBuilder builder, List<BlockEntry> blocks, UploadBacklog rest) {}
 
   ArchiveUploader(ArchiveContext context) {
@@ -94,10 +97,11 @@ final class ArchiveUploader {
       UploadMark last =
           marks.put(block.queue(), new UploadMark(block.endOffset(), block.lastStoreMs()));
       if (last == null || last.endOffset() < block.firstOffset()) {
-        // The earlier messages were trimmed, or deleted while the topic was not archived.
+        // The archived range starts anew at this block: the messages before it were trimmed, or
+        // deleted while the topic was not archived.
         starts.put(block.queue(), block.firstOffset());
       } else if (last.endOffset() > block.firstOffset()) {
-        return false; // A row whose write had an unknown outcome was loaded after the scan.
+        return false; // Already archived by an earlier upload whose catalog write seemed to fail.
       }
     }
     ObjectName name =

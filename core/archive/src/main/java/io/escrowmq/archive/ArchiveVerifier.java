@@ -154,9 +154,10 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   }
 
   /**
-   * Whether an unknown object is left over from a failed upload: it belongs to this generation, and
-   * the listed objects have all its messages. Any other unknown object may hold the only copy of
-   * messages that the store lost when it was restored or its database was rolled back.
+   * Whether an unknown object is left over from a failed upload: its name has this store's
+   * generation, and the cataloged objects contain all its messages. Any other unknown object may
+   * hold the only copy of messages that the store lost when it was restored or its database was
+   * rolled back.
    */
   private boolean isAbandonedUpload(StoredObject object) {
     return ObjectName.parse(object.name())

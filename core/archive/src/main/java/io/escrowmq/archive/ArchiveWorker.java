@@ -60,7 +60,7 @@ final class ArchiveWorker {
     }
   }
 
-  /** Stops the thread, and closes the bucket to abort the thread's request. */
+  /** Stops the thread, and closes the bucket client to abort a request in flight. */
   void stop() {
     stopped.countDown();
     wakeUps.release();

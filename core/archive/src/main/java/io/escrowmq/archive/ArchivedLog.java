@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Reads from the engine, and from the archive below the engine's minimum offset. A failure of the
- * bucket is a retriable error and never an empty result, after which a consumer would skip
+ * bucket is reported as a retriable error, because an empty result would make a consumer skip
  * messages.
  */
 record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reader)
@@ -72,9 +72,9 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
   }
 
   /**
-   * Returns whether the engine still has the message, by reading it. The bounds cannot be trusted,
-   * because an engine may delete messages, and treat them as old in a search by time, before it
-   * publishes its new bounds.
+   * Returns whether the engine still has the message, by reading it. The engine's bounds may be
+   * stale: an engine may delete messages, and skip them in {@code offsetAt}, before it publishes
+   * its new bounds.
    */
   private boolean isLocal(QueueId queue, long offset) {
     try (MessageBatch batch = local.read(queue, offset, new ReadLimits(1, 1))) {

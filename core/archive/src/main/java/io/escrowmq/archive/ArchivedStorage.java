@@ -89,7 +89,10 @@ public final class ArchivedStorage extends DelegatingStorage {
             brokerName));
   }
 
-  /** Starts uploads and expiry. The function returns a topic's current rule, and must be cheap. */
+  /**
+   * Starts uploads and expiry. {@code rules} returns a topic's current retention and compaction
+   * settings, and must be cheap.
+   */
   public void start(Function<String, ArchiveTopicPolicy> rules, LocalBlocks blocks) {
     context.policy().setBlocks(blocks);
     context.policy().setRules(rules);
@@ -106,7 +109,10 @@ public final class ArchivedStorage extends DelegatingStorage {
     return admin;
   }
 
-  /** A batch with trims gets one more mutation, which counts against the limit of mutations. */
+  /**
+   * Writes the batch to the engine. If the batch has trims, a {@code TrimRow} is added, which
+   * counts against the batch's limit of mutations.
+   */
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
     for (Mutation mutation : batch.mutations()) {

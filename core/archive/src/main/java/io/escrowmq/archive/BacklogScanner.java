@@ -31,7 +31,7 @@ final class BacklogScanner {
     this.context = context;
   }
 
-  /** Returns the upload backlog of each topic, ordered by the age of its oldest message. */
+  /** Returns the upload backlog of each topic. The backlog with the oldest message comes first. */
   synchronized List<UploadBacklog> scan() {
     Map<QueueId, PendingQueue> found = new HashMap<>();
     QueueListing.all(context.engine().log())

@@ -9,12 +9,16 @@ import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.archive.format.ObjectName;
 
 /**
- * The object that ties a bucket to a store, and names the store's broker. Without the marker, a
- * mistyped address or an unmounted directory would split the archive between two places.
+ * A small object that marks a bucket as this store's archive, and contains the broker's name.
+ * Without the marker, a mistyped address or an unmounted directory would split the archive between
+ * two places.
  */
 record BucketMarker(ArchiveContext context) {
 
-  /** Throws unless the bucket has the marker. Writes the marker while the archive is empty. */
+  /**
+   * Throws if the marker is missing although the catalog lists objects. If the catalog lists none,
+   * the store that owns the archive writes the missing marker.
+   */
   void require() {
     ArchiveIdentityRow store = context.catalog().store();
     String name = ObjectName.STORES + store.archiveId();

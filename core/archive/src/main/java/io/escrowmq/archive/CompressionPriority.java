@@ -13,8 +13,8 @@ final class CompressionPriority {
   static final Duration MAX_BURST_DURATION = Duration.ofMinutes(1);
 
   /**
-   * The time for which one report of a nearly full disk counts. Each retention run repeats the
-   * report.
+   * How long compression stops yielding after the engine has reported a nearly full disk. Each
+   * retention run repeats the report.
    */
   static final Duration DISK_PRESSURE_DURATION = Duration.ofMinutes(5);
 

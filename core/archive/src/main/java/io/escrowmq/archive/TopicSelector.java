@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Selects topics by a list of names. A final {@code *} matches any suffix, and a leading {@code !}
- * excludes, wherever the entry stands in the list.
+ * excludes the matching topics. An exclusion wins regardless of its position in the list.
  */
 public record TopicSelector(List<String> patterns) {
 

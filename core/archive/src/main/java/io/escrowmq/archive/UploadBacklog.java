@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
-/** The messages of a topic that are not uploaded yet, in at least one queue. */
+/** The messages of a topic that are not uploaded yet, by queue. */
 record UploadBacklog(String topic, List<PendingQueue> queues) {
 
   /**

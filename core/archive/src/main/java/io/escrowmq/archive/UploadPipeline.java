@@ -60,7 +60,7 @@ final class UploadPipeline implements AutoCloseable {
     return failed;
   }
 
-  /** Waits for all transfers, and throws the failure of one of them. */
+  /** Waits for all transfers. If any of them failed, throws one of the failures. */
   @Override
   public void close() {
     try {

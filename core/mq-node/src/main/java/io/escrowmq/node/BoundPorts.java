@@ -26,12 +26,13 @@ record BoundPorts(Map<String, Map<String, InetSocketAddress>> endpoints) {
     return new BoundPorts(endpoints);
   }
 
-  /** Returns the settings with these ports in place of the ports that are 0. */
+  /** Returns the settings with each port 0 (any free port) replaced by the port that was bound. */
   NodeSettings applyTo(NodeSettings settings) {
     Map<String, Map<String, String>> changed = new HashMap<>();
     endpoints.forEach((id, roles) -> {
       Map<String, String> options = new HashMap<>(settings.protocols().getOrDefault(id, Map.of()));
-      // The role nameServer has the option name-server-port; the main role has the option port.
+      // A role such as nameServer maps to the option name-server-port; a protocol's main listener
+      // maps to the option port.
       roles.forEach((role, address) -> {
         String port = Integer.toString(address.getPort());
         String own = role.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT) + "-" + PORT;

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Rejects broker-only requests with an error that lists the brokers' addresses. Group configuration
- * lookups are answered, because some clients send them before they know a broker.
+ * Rejects requests that reach a cluster's name server but need a broker, with an error that lists
+ * the brokers' addresses. Group configuration lookups are answered, because some clients send them
+ * before they know a broker.
  */
 record BrokerRequestRejector(
     Supplier<List<ShardState>> shards, Function<String, Optional<GroupConfig>> group) {
@@ -61,7 +62,7 @@ record BrokerRequestRejector(
   }
 
   GroupServices groups() {
-    // A closed connection needs no cleanup, because no client registers with a name server.
+    // connectionClosed does nothing instead of failing: no client registers with a name server.
     return refusing(GroupServices.class, "connectionClosed", _ -> null);
   }
 

@@ -38,7 +38,7 @@ final class ClusterRoutes implements Routes {
   private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_CACHED_TOPICS = 10_000;
 
-  /** Shorter than the request timeout of clients. */
+  /** How long a route lookup is retried. Shorter than the request timeout of clients. */
   private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -49,7 +49,10 @@ final class ClusterRoutes implements Routes {
    */
   private static final long STARTUP_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The lag up to which a replica counts as up to date. Tolerates brief lag on a busy machine. */
+  /**
+   * The lag up to which a replica counts as up to date. The value allows for brief delays on a busy
+   * machine.
+   */
   private static final long MAX_LAG_MS = 2_000;
 
   private final ClusterSettings settings;
@@ -130,7 +133,7 @@ final class ClusterRoutes implements Routes {
 
   private List<Route> cache(String topic, CachedRoutes now) {
     if (routeCache.size() >= MAX_CACHED_TOPICS) {
-      routeCache.clear(); // clients may query arbitrary names
+      routeCache.clear(); // bounds the memory: clients may query any name
     }
     if (!now.routes().isEmpty()) {
       routeCache.put(topic, now);
@@ -222,7 +225,10 @@ final class ClusterRoutes implements Routes {
     return StorageException.retriable(why, "Retry in a moment, or query another name server.");
   }
 
-  /** Whether the local replica may lack old writes, for example after the member was offline. */
+  /**
+   * Whether the local replica may lag by more than {@code MAX_LAG_MS}, for example after this
+   * server was offline.
+   */
   private boolean isOutdated(int shard) {
     return store.replicas().stream()
         .filter(shardReplicas -> shardReplicas.shard() == shard)
@@ -237,8 +243,8 @@ final class ClusterRoutes implements Routes {
       case FOLLOWER -> replica.behindMs() > MAX_LAG_MS;
       case JOINING -> true;
       case STANDBY -> replica.behindBytes() < 0 || replica.behindMs() > MAX_LAG_MS;
-      // A replica with an unknown role counts as outdated only shortly after startup. No writes
-      // happen without a leader, but this server may have missed writes while it was offline.
+      // The role is unknown while there is no leader, and then nothing is written. The replica can
+      // be behind only just after startup, if it missed writes while this server was offline.
       case UNKNOWN -> time.nanos() - startedNanos < STARTUP_PERIOD_NANOS;
     };
   }

@@ -7,7 +7,7 @@ import java.util.Map;
  * The settings of a server that shares a store with other servers.
  *
  * @param shards the number of shards, at least 1; clients see one broker per shard
- * @param serverName the name of this process, which no other process may ever use
+ * @param serverName the name of this process; must be unique, even across restarts
  * @param lease how long an unresponsive server keeps its shards
  * @param nameServerOptions the options of the name server listener, by protocol id
  */

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects another server that advertises the same address as this server; clients would then reach
  * only one of the two. A killed server, such as this server's previous process, stays registered
- * until its lease expires.
+ * until its lease expires, so the check waits for up to one lease period.
  */
 record DuplicateAddressCheck(ServerRegister register, Duration lease) {
 

@@ -249,7 +249,7 @@ public final class EscrowCluster implements RunningServer {
         .findFirst();
   }
 
-  /** Returns the last known server of the named broker. */
+  /** Returns the server that was last known to run the named broker. */
   public Optional<ServerState> serverOf(String name) {
     return shards().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name) && shard.current())
@@ -340,7 +340,7 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Returns the failures that an acknowledged message survives. All shards have the same
+   * Returns the kinds of failure that an acknowledged message survives. All shards have the same
    * guarantees, so any local shard is queried. Empty while this server serves no shard.
    */
   @Override

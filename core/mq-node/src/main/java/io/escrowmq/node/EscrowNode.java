@@ -47,7 +47,10 @@ public final class EscrowNode implements RunningServer {
    */
   private static final Duration ABANDON_GRACE = Duration.ofSeconds(2);
 
-  /** The number of shutdown steps, each of which may slightly exceed the grace period. */
+  /**
+   * The number of shutdown steps. Each may take {@code ShutdownDeadline.SLACK} beyond the grace
+   * period.
+   */
   private static final int SHUTDOWN_STEPS = 5;
 
   private final NodeSettings settings;

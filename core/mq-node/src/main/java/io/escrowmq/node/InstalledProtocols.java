@@ -16,8 +16,8 @@ import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 
 /**
- * The installed protocols and their options. Protocols that define the broker's own address come
- * first; the rest are sorted by id.
+ * The installed protocols and their options. Protocols whose listener provides the broker's
+ * advertised address ({@code namesBrokersByAddress}) come first; the rest are sorted by id.
  */
 public record InstalledProtocols(List<ProtocolProvider> providers) {
 

@@ -20,7 +20,7 @@ public record KeyUsage(
 
   /**
    * The number of user rows per broker that are read to detect a missing key. The first rows
-   * suffice, because a rewrite with a new key begins with them.
+   * suffice, because re-encryption with a new key starts at the first row.
    */
   public static final int SAMPLE_ROWS = 16;
 
@@ -32,7 +32,10 @@ public record KeyUsage(
     return new KeyUsage(settings.broker().security().keys().read(), users);
   }
 
-  /** Returns the reasons why this server could not start again or take over a broker. */
+  /**
+   * Returns the key problems that would keep this server from restarting or from taking over a
+   * broker: an unusable key file, or a missing key.
+   */
   public List<EncryptionKeyException> problems() {
     Optional<EncryptionKeyException> file =
         reading
@@ -45,7 +48,7 @@ public record KeyUsage(
     return Stream.concat(file.stream(), missingKey().stream()).toList();
   }
 
-  /** Returns the reason why this server could not open one of the brokers, if there is one. */
+  /** Returns an error if stored users are encrypted with a key that this server does not have. */
   Optional<EncryptionKeyException> missingKey() {
     return reading.refusalOf(
         usersByBroker.values().stream().flatMap(users -> users.keySet().stream()).toList());

@@ -35,7 +35,10 @@ record NameServerServices(
     Authority authority)
     implements BrokerServices {
 
-  /** Creates the services. The users of the locally served brokers may also log in here. */
+  /**
+   * Creates the services. The users of the locally served brokers may also log in to the name
+   * server.
+   */
   static NameServerServices of(
       Supplier<BrokerIdentity> identity,
       ClusterRoutes routes,

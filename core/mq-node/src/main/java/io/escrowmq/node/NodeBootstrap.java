@@ -83,8 +83,9 @@ final class NodeBootstrap {
   }
 
   /**
-   * Starts a node on the store that {@code opened} supplies. Without cluster routes, the node uses
-   * its own topics as routes. Requests are rejected while {@code mayServe} returns false.
+   * Starts a node on the store that {@code opened} supplies. If {@code routes} is empty, the node
+   * is standalone and answers route lookups from its own topics. Requests are rejected while {@code
+   * mayServe} returns false.
    */
   EscrowNode start(
       Supplier<Storage> opened,
@@ -159,7 +160,7 @@ final class NodeBootstrap {
     }
   }
 
-  /** Returns empty if the protocol is optional and its port is in use. */
+  /** Starts a protocol. Returns empty if the protocol is optional and its port is in use. */
   private Optional<RunningProtocol> startIfPossible(
       ProtocolProvider provider, ProtocolBackend backend) {
     String id = provider.id();
@@ -187,7 +188,8 @@ final class NodeBootstrap {
     List<NamedBroker> namedBrokers = NamedBroker.of(broker, names);
     Routes routes = NamedBroker.routes(broker, namedBrokers);
     List<RunningProtocol> running = new ArrayList<>();
-    // Start the broker's own name last: its routes list all names, so the others must be listening.
+    // Start the listeners of the broker's own name last: they serve routes that list all broker
+    // names, so the other listeners must be up by then.
     for (int index = names.size() - 1; index >= 0; index--) {
       NamedBroker name = namedBrokers.get(index);
       boolean own = index == 0;
@@ -338,8 +340,8 @@ final class NodeBootstrap {
   }
 
   /**
-   * Adds permission checks. A protocol that does not identify its callers must check permissions
-   * itself.
+   * Wraps the broker services in permission checks if security is enforced. A protocol that does
+   * not identify its callers gets unchecked services, and must check permissions itself.
    */
   private static ProtocolContext withPermissionChecks(
       ProtocolProvider provider, ProtocolContext unchecked) {

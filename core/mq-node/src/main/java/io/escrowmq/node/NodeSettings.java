@@ -149,7 +149,10 @@ public record NodeSettings(
     return IF_PORT_IS_FREE.equals(protocols.getOrDefault(protocol, Map.of()).get(ENABLED));
   }
 
-  /** Returns the options that are passed to the protocol, without those that the node handles. */
+  /**
+   * Returns the options that are passed to the protocol, without {@code enabled} and {@code
+   * bind-address}, which the node handles.
+   */
   Map<String, String> options(String protocol) {
     Map<String, String> options = new HashMap<>(protocols.getOrDefault(protocol, Map.of()));
     options.remove(ENABLED);

@@ -47,7 +47,8 @@ public final class OfflineStore {
   }
 
   /**
-   * Opens a store for reading. Also throws if the store has several shards and none is selected.
+   * Opens a store for reading. Throws a {@code StorageCopyException} if the store is unusable, or
+   * if the store has several shards and none is selected.
    */
   public static Storage read(StoreLocation location, StorageContext context) {
     return open(
@@ -90,8 +91,8 @@ public final class OfflineStore {
   }
 
   /**
-   * Whether several servers open such a store together, in which case a command opens one shard at
-   * a time.
+   * Whether the engine keeps separate files for each shard, as the Raft engine does. A command then
+   * opens one shard at a time.
    */
   public static boolean isSharded(StoreLocation location) {
     return engine(location).shardFiles().isPresent();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shard whose lease this server holds. No other server can acquire the shard before the lease
  * expires. After the expiry, the node rejects requests until the lease is renewed, so a server that
- * was paused detects by its clock alone that it may have been replaced. Thread-safe.
+ * resumes after a long pause needs only its clock to detect that another server may own the shard.
+ * Thread-safe.
  */
 final class OwnedShard {
 
@@ -63,8 +64,8 @@ final class OwnedShard {
   }
 
   /**
-   * Waits until the node has released its ports. The timeout applies once to the node's start and
-   * once to its shutdown.
+   * Waits until the node has released its ports. A node that is still starting is awaited first, so
+   * the wait can take twice the timeout.
    */
   boolean awaitListenersClosed(Duration timeout) {
     if (!ShutdownDeadline.await(opened, timeout)) {
@@ -88,7 +89,10 @@ final class OwnedShard {
     return first;
   }
 
-  /** Whether the node must be closed, so that the shard's next node loads its state anew. */
+  /**
+   * Whether the store has lost writes that the node still has in memory, so that the node must be
+   * replaced.
+   */
   boolean needsReload() {
     EscrowNode serving = node;
     return serving != null && !closing && serving.needsReload();

@@ -31,7 +31,7 @@ record ProtocolBackend(
     void onBound(ProtocolProvider protocol, InetSocketAddress address);
   }
 
-  /** Returns the backend for a broker under its own name. */
+  /** Returns the backend for a whole broker, with all its queues. */
   static ProtocolBackend to(MessageBroker broker, Routes routes) {
     return new ProtocolBackend(
         broker,
@@ -45,7 +45,8 @@ record ProtocolBackend(
   }
 
   /**
-   * Returns the backend for one of a broker's names. {@code own} is true for the broker's own name.
+   * Returns the backend for one of a broker's several names. {@code own} is true for the first
+   * name, whose addresses also become those of the whole broker.
    */
   static ProtocolBackend to(MessageBroker broker, NamedBroker name, Routes routes, boolean own) {
     ProtocolBackend whole = to(broker, routes);

@@ -21,7 +21,10 @@ public record ReplicaTrouble(String text, String remedy) {
     remedy = OwnCommand.in(remedy);
   }
 
-  /** The lag above which a follower is reported. Tolerates brief lag on a busy machine. */
+  /**
+   * The lag above which a follower is reported. The value allows for brief delays on a busy
+   * machine.
+   */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
   private static final String STOP_NO_OTHER =

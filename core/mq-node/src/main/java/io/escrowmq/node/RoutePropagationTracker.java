@@ -45,7 +45,10 @@ final class RoutePropagationTracker {
     }
   }
 
-  /** Whether clients know the addresses of all other shards, so that this shard may move. */
+  /**
+   * Whether every shard except {@code shard} has had its address long enough for all clients to
+   * know it. Only then may {@code shard} move.
+   */
   boolean areKnownWithout(int shard) {
     long now = time.nanos();
     return addresses.entrySet().stream()

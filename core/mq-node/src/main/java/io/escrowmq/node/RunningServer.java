@@ -27,7 +27,7 @@ public sealed interface RunningServer extends AutoCloseable permits EscrowNode, 
    */
   NodeHealth health();
 
-  /** Returns the failures that an acknowledged message survives. Cheap. */
+  /** Returns the kinds of failure that an acknowledged message survives. Cheap. */
   Set<Mishap> survives();
 
   /** Returns the means to back up the running store; empty if the server cannot make backups. */

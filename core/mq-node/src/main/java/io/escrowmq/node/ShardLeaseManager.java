@@ -34,8 +34,8 @@ final class ShardLeaseManager {
   private static final int MAX_DOUBLINGS = 6;
 
   /**
-   * How often the backoff after a failed open may double if the store decides shard placement. The
-   * limit is low, because this server may be the only one that can serve the shard.
+   * How often the backoff after a failed open may double if the store decides which server serves a
+   * shard, as Raft does. The limit is low, because no other server may be able to take the shard.
    */
   private static final int MAX_DOUBLINGS_IF_PLACED = 1;
 
@@ -45,8 +45,8 @@ final class ShardLeaseManager {
   private static final Duration PREVIOUS_NODE_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * A server stops serving when this fraction of the lease has elapsed since the last successful
-   * renewal request.
+   * A server stops serving a shard when this fraction of the lease has elapsed since it sent the
+   * last successful renewal request.
    */
   private static final double TRUSTED_LEASE_FRACTION = 0.8;
 
@@ -240,7 +240,8 @@ final class ShardLeaseManager {
     for (ShardState shard : now.shards()) {
       boolean mine = shard.server().equals(settings.serverName());
       if (mine && owned(shard.shard()) == null) {
-        // This lease is left over from an open that failed while the store was unavailable.
+        // The store lists this server as the owner, but no node runs here: opening the shard
+        // failed, and the lease could not be released then.
         store.leases().release(new ShardLease(shard.shard(), shard.server(), shard.epoch()));
       }
     }
@@ -349,7 +350,10 @@ final class ShardLeaseManager {
     return opening;
   }
 
-  /** The most loaded server releases a shard if another server has at least two fewer. */
+  /**
+   * Releases one shard if this server has the most shards, and another server has at least two
+   * fewer.
+   */
   private void shedOneIfOverloaded(Map<String, Integer> load) {
     int mine = load.getOrDefault(settings.serverName(), 0);
     int minLoad = load.values().stream().mapToInt(Integer::intValue).min().orElse(0);
@@ -389,7 +393,7 @@ final class ShardLeaseManager {
             if (shard.isLost()) {
               node.abandon();
             } else if (shard.closing()) {
-              node.close(); // released in the meantime
+              node.close(); // the shard was released while its node was starting
             }
           } catch (RuntimeException e) {
             handleOpenFailure(shard, e);
@@ -435,8 +439,8 @@ final class ShardLeaseManager {
   }
 
   /**
-   * Returns the record of another failure to open a shard. Each failure doubles the time before
-   * this server tries the shard again, so that other servers can acquire it.
+   * Returns the shard's failure record after one more failed open. Each failure doubles the time
+   * before this server tries the shard again, so that other servers can acquire it.
    */
   private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
     int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides which shards a server leaves or hands over to other servers. Used by the thread of the
- * {@link ShardLeaseManager}.
+ * Decides which free shards this server leaves to other servers, and which of its own shards it
+ * hands over. Used by the thread of the {@link ShardLeaseManager}.
  */
 final class ShardPlacement {
 
@@ -60,8 +60,8 @@ final class ShardPlacement {
 
   /**
    * Whether a locally served shard should move to another server. The move waits until clients know
-   * the addresses of all other shards, because clients use those shards during the move. A shard
-   * that rejects messages on this server does not wait.
+   * the addresses of all other shards, because clients use those shards during the move. The wait
+   * is skipped if this server rejects the shard's messages, for example on a full disk.
    */
   boolean shouldHandOver(int shard, List<ServerState> servers) {
     if (!routes.areKnownWithout(shard) && !rejectsMessages(shard)) {

@@ -27,7 +27,7 @@ public final class ShardStatsAggregator<S> {
 
   private static final String COUNTER = "-total";
 
-  /** The engine counters whose names lack the counter suffix. */
+  /** The engine counters whose names do not end in {@code -total}. */
   private static final Set<String> COUNTERS = Set.of("storage-syncs", "storage-batches");
 
   /**
@@ -79,7 +79,9 @@ public final class ShardStatsAggregator<S> {
     return new ShardStatsAggregator<>(EscrowNode::statistics, EscrowNode::lastStatistics);
   }
 
-  /** A weak reference to a shard, with the shard's counters at the last call. */
+  /**
+   * A weak reference to a shard, with the shard's counter values at the last call of {@code of}.
+   */
   private record TrackedShard<S>(WeakReference<S> shard, Map<String, Long> counted) {}
 
   /**

@@ -45,9 +45,9 @@ final class SharedSettingsCheck {
   }
 
   /**
-   * Compares the settings and stores this server's settings for the next owner. Blocks. Throws if
-   * the shard would change its identity or lose a security setting while the previous server is
-   * still running.
+   * Compares this server's settings with those of the shard's previous owner, and stores them for
+   * the next owner. Blocks. If the previous owner is still running, throws if the cluster or broker
+   * name differs, or if security or four-eyes approval would be turned off.
    */
   void compareAndRecord(int shard, Storage storage, NodeSettings node) {
     SortedMap<String, String> local = of(node, shard);

@@ -100,7 +100,7 @@ public final class StorageCopy {
       // Reopen the target, so that the comparison sees the data that a server would see.
       try (Storage target = OfflineStore.open(to, context)) {
         if (CopyMark.of(target).isEmpty()) {
-          CopyMark.set(target, from.name()); // adopted files are compared like any other copy
+          CopyMark.set(target, from.name()); // adopted files carry no mark of an unfinished copy
         }
         progress.onPhase("comparing " + to.name() + " with " + from.name());
         CopyFigures same =

@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 /** Remedies for servers that run under systemd, whose unit restricts the writable directories. */
 public final class SystemdRemedies {
 
-  /** The operating system's error text for a directory that the unit does not allow. */
+  /**
+   * The operating system's error text for a write to a directory that the systemd unit makes
+   * read-only.
+   */
   public static final String READ_ONLY = "Read-only file system";
 
   private SystemdRemedies() {}

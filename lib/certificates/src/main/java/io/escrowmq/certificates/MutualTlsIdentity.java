@@ -18,9 +18,10 @@ public record MutualTlsIdentity(TlsIdentity identity, List<X509Certificate> auth
   }
 
   /**
-   * Reads the identity from a certificate, its key and the authorities. A renewed certificate that
-   * the authorities did not sign is rejected, because it would cut its owner off from its peers; on
-   * the first read, the peers report that problem instead. Use one reader per {@link RenewedFiles}.
+   * Reads the identity from a certificate, its key and the authorities. On a reload, a certificate
+   * that the authorities did not sign is rejected, because the peers would refuse this server. The
+   * first read skips that check, and leaves the refusal to the peers. Use one reader per {@link
+   * RenewedFiles}.
    */
   public static final class Reader implements RenewedFiles.Loader<MutualTlsIdentity> {
 

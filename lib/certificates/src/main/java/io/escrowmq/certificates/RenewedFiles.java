@@ -37,7 +37,7 @@ public final class RenewedFiles<T> {
     /**
      * Builds the value.
      *
-     * @throws GeneralSecurityException if the content is unusable; the other exceptions mean the
+     * @throws GeneralSecurityException if the content is unusable; an {@code IOException} means the
      *     same
      * @throws IllegalArgumentException if the content is unusable
      */

@@ -58,7 +58,7 @@ public final class ByteReader {
 
   /**
    * Returns a reader of a stored row. A damaged row is not the caller's fault, so this reader
-   * throws {@link IllegalStateException} instead.
+   * throws {@link IllegalStateException} instead of {@code IllegalArgumentException}.
    *
    * @param description names the row in error messages
    */
@@ -219,7 +219,9 @@ public final class ByteReader {
     return list(int32(), each);
   }
 
-  /** Reads and checks the format version at the start of a row. */
+  /**
+   * Reads a format version that was written as a zigzag varint, and rejects any but {@code known}.
+   */
   public ByteReader version(int known) {
     long version = number();
     if (version != known) {

@@ -109,7 +109,9 @@ public final class ByteWriter {
     return bigEndian(value, Long.BYTES);
   }
 
-  /** Writes the byte 1 or 0. In contrast, {@link #flag} writes a variable-length number. */
+  /**
+   * Writes the byte 1 or 0. In contrast, {@link #flag} writes a zigzag varint, so true becomes 2.
+   */
   public ByteWriter bool(boolean value) {
     return int8(value ? 1 : 0);
   }

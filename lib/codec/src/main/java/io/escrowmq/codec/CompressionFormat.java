@@ -97,7 +97,7 @@ public enum CompressionFormat {
   /**
    * Returns the decompressed bytes.
    *
-   * @param length the decompressed length, as determined before
+   * @param length the decompressed length, as returned by {@code length()}
    */
   public final byte[] decompress(ByteBuffer compressed, int length) throws IOException {
     byte[] plain = new byte[length];

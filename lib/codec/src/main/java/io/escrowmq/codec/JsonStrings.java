@@ -4,7 +4,8 @@ import java.util.HexFormat;
 
 /**
  * Writes the string literals of stored JSON. The escaping is part of the storage format: each
- * control character becomes four lower-case hexadecimal digits, never a short escape sequence.
+ * control character becomes a Unicode escape with four lower-case hexadecimal digits, never a short
+ * escape such as {@code \n}.
  */
 public final class JsonStrings {
   private JsonStrings() {}

@@ -15,8 +15,9 @@ public record BatchSendRequest(SendRequest envelope, List<Entry> entries) {
   }
 
   /**
-   * Creates a batch from messages that one client sent to one topic. Only the application flag of
-   * each message is kept; the system flag comes from the first message.
+   * Creates a batch from messages that one client sent to one topic. Each entry keeps its own
+   * application flag, properties and body; all other fields, including the system flag, come from
+   * the first message.
    */
   public static BatchSendRequest of(List<SendRequest> messages) {
     return new BatchSendRequest(

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The names and addresses by which clients know a broker.
  *
- * @param cluster the cluster name; also a routable topic name
- * @param name the broker name; also a routable topic name
+ * @param cluster the cluster name; as in RocketMQ, a route lookup for a topic of this name succeeds
+ * @param name the broker name; a route lookup for a topic of this name succeeds too
  * @param region the MSG_REGION reported to producers
  * @param address the resolved advertised address; part of message ids
  * @param addresses the resolved address for the clients of each protocol, by {@link

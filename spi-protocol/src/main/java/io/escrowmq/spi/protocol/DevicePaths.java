@@ -157,8 +157,8 @@ public final class DevicePaths {
   }
 
   /**
-   * Returns the first path level that maps to a topic, or empty if there is none, as for retry
-   * topics.
+   * Converts a topic's name back into the first level of a path. Empty if no path maps to the
+   * topic, as for retry topics.
    */
   public static Optional<String> levelOf(String topic) {
     if (topic.equals(PathLevels.EMPTY_NAME)) {

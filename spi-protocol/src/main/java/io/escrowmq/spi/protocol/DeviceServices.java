@@ -36,8 +36,8 @@ public interface DeviceServices {
   CompletionStage<Boolean> publish(Caller caller, DeviceSend send);
 
   /**
-   * Like {@link #publish} without rows, but stores the message only once per key; see {@link
-   * SendServices#sendOnce}.
+   * Like {@link #publish}, but changes no table rows, and stores the message only once per key; see
+   * {@link SendServices#sendOnce}.
    */
   CompletionStage<SendServices.SentOnce> publishOnce(
       Caller caller, SendRequest request, SendServices.SendKey key);
@@ -67,8 +67,8 @@ public interface DeviceServices {
   DeviceLog log();
 
   /**
-   * Whether the topic has the read permission, without which devices receive none of its messages.
-   * Served from memory.
+   * Whether the topic's configuration allows reading ({@code TopicConfig.READ}); otherwise devices
+   * receive none of its messages. Served from memory.
    */
   boolean isReadable(String topic);
 
@@ -78,7 +78,7 @@ public interface DeviceServices {
   /** The last retained message of each path. */
   RetainedMessages retained();
 
-  /** Makes sessions visible to operators until the registration is closed. */
+  /** Lists a protocol's sessions in the admin API until the returned registration is closed. */
   Registration show(DeviceSessions sessions);
 
   /** Returns the registry through which a protocol without sessions reports its problems. */

@@ -13,10 +13,11 @@ import java.util.Map;
  * @param retryQueues the number of queues of the retry topic
  * @param maxRetries the number of retries before a message becomes a dead letter; applies if the
  *     client sets no limit of its own
- * @param attributes the attributes, named without RocketMQ's +/- prefix
+ * @param attributes the attributes by name, without the {@code +} or {@code -} that RocketMQ's
+ *     tools prepend to add or delete one
  * @param others settings that admin tools write and read back but that this broker ignores, under
  *     the names that the tools use
- * @param retryPolicy the backoff for a message that was sent back
+ * @param retryPolicy the backoff before a message that a consumer failed to process is redelivered
  */
 public record GroupConfig(
     String name,

@@ -37,8 +37,8 @@ public interface GroupServices {
   }
 
   /**
-   * Returns the topics that the group currently reads both by POP and by queue, in name order. The
-   * group handles many messages of these topics twice.
+   * Returns the topics that the group currently consumes both by POP and by pull, in name order.
+   * The group processes many messages of these topics twice.
    */
   default List<String> mixedModeTopics(String consumerGroup) {
     return List.of();

@@ -63,14 +63,15 @@ public interface JointServices {
 
   /**
    * A request to add a message to a transaction. The message's properties may specify a delivery
-   * time. A negative queue lets the broker choose, by the sharding key if there is one.
+   * time. With a negative queue number, the broker chooses the queue, by the ordering key if there
+   * is one.
    *
    * @param sequence the producer's sequence number of the message
    */
   record AddRequest(String transactionId, int sequence, SendRequest message) {}
 
   /**
-   * The result of adding a message.
+   * The result of adding a message, with the queue that the message will go to.
    *
    * @param repeated true if the message had already been added
    */

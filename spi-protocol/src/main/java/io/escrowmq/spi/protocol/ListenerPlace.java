@@ -22,8 +22,8 @@ public record ListenerPlace(int number, int broker, boolean anyPort) {
    * Returns the port for this listener.
    *
    * @param configured the port configured for the first listener; 0 for any free port
-   * @param taken the number of ports, starting at the configured one, that belong to other
-   *     listeners
+   * @param taken the number of consecutive ports, starting at {@code configured}, that the
+   *     listeners before this one use
    */
   public int port(int configured, int taken) {
     return anyPort || configured == 0 ? 0 : configured + taken;

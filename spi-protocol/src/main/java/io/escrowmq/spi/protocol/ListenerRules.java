@@ -24,8 +24,9 @@ public interface ListenerRules {
 
   /**
    * Returns the reason why the server must not start on a network-reachable address unless the
-   * operator accepts the risk. Empty for a protocol whose listeners are simply restricted to this
-   * machine while they are not {@link ProtocolProvider#isProtected protected}.
+   * operator accepts the risk. Most protocols return empty, because the server binds a listener
+   * that is not {@link ProtocolProvider#isProtected protected} to the loopback address instead of
+   * refusing to start.
    */
   default Optional<String> danger(ServerPlan plan) {
     return Optional.empty();

@@ -22,9 +22,9 @@ public interface ManualSends {
   /**
    * The result of a call.
    *
-   * @param stored the number of messages, counted from the first, that are stored
-   * @param repeated the number of those messages that an earlier call had stored
-   * @param uncertain the number of the following messages that may be stored
+   * @param stored how many messages, counted from the first, are stored
+   * @param repeated how many of those an earlier call had already stored
+   * @param uncertain how many messages after the {@code stored} ones have an unknown outcome
    * @param failure the failure of the first message that is not counted in {@code stored}
    */
   record Result(int stored, int repeated, int uncertain, Optional<BrokerException> failure) {}

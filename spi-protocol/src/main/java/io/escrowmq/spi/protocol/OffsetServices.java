@@ -21,7 +21,8 @@ public interface OffsetServices {
    * should apply its own starting rule. For a queue from which no message was ever deleted, a group
    * without an offset gets 0, so that no message is skipped between this call and the first read.
    *
-   * @param zeroIfUntrimmed whether to return 0 in that case instead of empty
+   * @param zeroIfUntrimmed enables that rule for queues without deletions; if false, the result is
+   *     empty for them too
    */
   OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed);
 
@@ -40,9 +41,9 @@ public interface OffsetServices {
   long offsetAt(QueueId queue, long timeMs, boolean upper);
 
   /**
-   * Reads up to 1 MiB of the messages at or after an offset as owned copies, for browsing. Offsets
-   * have gaps in a compacted topic. A message that the caller may not see is returned without its
-   * contents; see {@link io.escrowmq.spi.protocol.messages.Withheld}.
+   * Reads up to 1 MiB of the messages at or after an offset as copies that need no closing, for
+   * browsing. Offsets have gaps in a compacted topic. A message that the caller may not see is
+   * returned without its contents; see {@link io.escrowmq.spi.protocol.messages.Withheld}.
    *
    * @param limit the maximum number of messages, at least 1
    */

@@ -134,8 +134,8 @@ public interface Operations {
 
   /**
    * Returns whether clients should be sent to this broker: false while its store is unreachable or
-   * has failed. A full store counts as ready, because consumers must still get in. Never blocks,
-   * and needs no permission.
+   * has failed. A full store counts as ready, because consumers must still be able to connect and
+   * read. Never blocks, and needs no permission.
    */
   default boolean isReady() {
     return true;

@@ -5,7 +5,7 @@ package io.escrowmq.spi.protocol;
  *
  * @param popTimeMs the start, in milliseconds since the epoch
  * @param invisibleMs the duration in milliseconds
- * @param generation the delivery number; not negative and never 999, which has a special meaning to
- *     Apache RocketMQ clients
+ * @param generation distinguishes repeated deliveries of a message; not negative and never 999,
+ *     which has a special meaning to Apache RocketMQ clients
  */
 public record PopLease(long popTimeMs, long invisibleMs, int generation) {}

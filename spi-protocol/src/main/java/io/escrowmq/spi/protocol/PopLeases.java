@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 public interface PopLeases {
 
   /**
-   * Extends the lease of messages to the given time, counted from this call. Unlike {@link
-   * PopServices#changeInvisible}, this keeps the existing deliveries valid for the consumer's later
-   * requests. Messages that were delivered together are extended together.
+   * Extends the lease of messages to the given time, counted from this call. Unlike after {@link
+   * PopServices#changeInvisible}, the consumer can keep using the same {@code Delivery} values, for
+   * example to acknowledge. Messages that were delivered together are extended together.
    *
    * @param invisibleMs milliseconds; 0 returns the messages immediately; the broker's own limits
    *     also apply

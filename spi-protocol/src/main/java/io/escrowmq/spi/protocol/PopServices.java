@@ -64,8 +64,8 @@ public interface PopServices {
   /**
    * The result of a lease change.
    *
-   * @param lease the new lease, which replaces the delivery; the delivery's own lease if nothing
-   *     changed
+   * @param lease the new lease, which later requests about the message must use; the old lease if
+   *     nothing changed
    */
   record Changed(Delivery.Outcome outcome, PopLease lease) {}
 }

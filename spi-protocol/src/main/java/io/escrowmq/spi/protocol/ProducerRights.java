@@ -33,8 +33,8 @@ public final class ProducerRights {
 
   /**
    * Returns the permission required to open, view and decide multi-message transactions. The
-   * permission is on the group, because a caller that knows a key could otherwise reach another
-   * producer's transaction.
+   * permission is on the group, because a caller that knows a transaction's key could otherwise
+   * open and decide another producer's transaction.
    */
   public static Need forMultiMessage(String producerGroup) {
     return new Need(Resource.group(producerGroup), Action.PUB);

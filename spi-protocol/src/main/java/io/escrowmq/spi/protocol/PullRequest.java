@@ -13,7 +13,8 @@ import java.util.OptionalLong;
  * @param commitOffset an offset to commit for the group as part of the pull
  * @param suspendMs how long the broker may wait for a message; 0 for no wait
  * @param subscription the inline subscription; empty to use the one from the group's heartbeat
- * @param subscriptionVersion detects that the broker's copy of the subscription is stale
+ * @param subscriptionVersion the version of the client's subscription, by which the broker detects
+ *     that its own copy is stale
  */
 public record PullRequest(
     ClientConnection connection,

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
  * sends, pulls and pops, so most protocols have to call only {@link #connect}. Device protocols
  * bypass those services, and must call the other methods of this interface.
  *
- * <p>The user is empty if authentication is disabled. Thread-safe; no method blocks. The default
- * methods enforce nothing.
+ * <p>The {@code user} argument is empty if authentication is disabled. Thread-safe; no method
+ * blocks. The default methods enforce nothing.
  */
 public interface QuotaLimiter {
 

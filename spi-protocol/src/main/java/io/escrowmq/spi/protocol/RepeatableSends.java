@@ -9,10 +9,11 @@ public interface RepeatableSends {
 
   /**
    * Stores a message once, even if the producer retries after a lost response. All attempts must
-   * have the same unique key, born time and body, and go to the same broker. Unlike with {@link
-   * SendServices#sendOnce}, a first attempt writes no more than a plain send. Duplicates are
-   * detected for as long as the message is stored. If the producer's clock is more than an hour
-   * ahead of the broker's, they are detected for at least an hour.
+   * have the same unique key, born time and body, and go to the same broker. Unlike {@link
+   * SendServices#sendOnce}, this method stores no idempotency key, so a first attempt costs no more
+   * than a plain send. Duplicates are detected for as long as the message is stored. If the
+   * producer's clock is more than an hour ahead of the broker's, duplicates are only guaranteed to
+   * be detected for an hour.
    *
    * @param repeated true if an earlier attempt may have arrived or may still arrive
    * @return the receipt; for a duplicate, the receipt of the stored message

@@ -18,9 +18,11 @@ import java.util.OptionalInt;
  * @param systemFlag the client's system flag bits
  * @param propertiesText the properties in text form, stored byte for byte together with the
  *     properties that the server adds
- * @param body the remaining bytes are the body; copied before the call returns
- * @param reconsumeTimes for retry topics, as given by the client
- * @param maxReconsumeTimes the client's own limit for retry topics
+ * @param body the body, from the buffer's position to its limit; the broker copies it before the
+ *     send call returns
+ * @param reconsumeTimes for a message sent to a retry topic, the number of retries so far, as given
+ *     by the client
+ * @param maxReconsumeTimes the client's own limit of retries, for a message sent to a retry topic
  */
 public record SendRequest(
     String producerGroup,

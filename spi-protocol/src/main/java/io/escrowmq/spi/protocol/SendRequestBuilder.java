@@ -82,7 +82,7 @@ public final class SendRequestBuilder {
    * Sets the properties and the body.
    *
    * @param properties the text form; see {@link io.escrowmq.spi.storage.MessageProperties}
-   * @param body the remaining bytes are the body; not copied by this method
+   * @param body the body, from the buffer's position to its limit; not copied by this method
    */
   public SendRequestBuilder contents(String properties, ByteBuffer body) {
     this.propertiesText = properties;

@@ -27,7 +27,8 @@ public interface SendServices {
 
   /**
    * Stores a message only once per key, so that a sender can retry after a lost response. Rejected
-   * calls do not use up the key. Keys are kept for the decision retention.
+   * calls do not use up the key. Keys are kept as long as transaction decisions ({@code
+   * escrowmq.storage.decision-retention}).
    *
    * <p>Messages with a delivery time have a separate key space and cannot be recalled. Half
    * messages, retries and dead letters cannot have a key.

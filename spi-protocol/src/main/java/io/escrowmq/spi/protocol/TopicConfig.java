@@ -8,8 +8,8 @@ import java.util.Map;
  * @param permission bits: 1 inherit, 2 write, 4 read (RocketMQ's values)
  * @param systemFlag opaque to the broker
  * @param ordered true if producers may rely on a fixed list of queues
- * @param attributes the attributes, named without RocketMQ's +/- prefix, for example {@code
- *     message.type}
+ * @param attributes the attributes by name, such as {@code message.type}, without the {@code +} or
+ *     {@code -} that RocketMQ's tools prepend to add or delete one
  */
 public record TopicConfig(
     String name,
@@ -20,7 +20,7 @@ public record TopicConfig(
     boolean ordered,
     Map<String, String> attributes) {
 
-  /** Permission bit: new topics may inherit from this one. */
+  /** Permission bit: the topic may serve as the template for auto-created topics. */
   public static final int INHERIT = 1;
 
   /** Permission bit: sends are accepted. */

@@ -15,7 +15,7 @@ public interface TransactionServices {
   CompletionStage<Ended> end(EndRequest request);
 
   /**
-   * Applies the decision of a caller with limited permissions.
+   * Like {@code end(EndRequest)}, but first lets {@code approval} check the caller's permissions.
    *
    * @param approval called with the transaction's topic and group before anything changes
    */
@@ -114,7 +114,10 @@ public interface TransactionServices {
     /** The transaction already has the opposite decision; nothing changed. */
     record Conflict(Decision recorded) implements Ended {}
 
-    /** The transaction does not exist, or was decided longer ago than the decision retention. */
+    /**
+     * The transaction does not exist, or its decision has expired ({@code
+     * escrowmq.storage.decision-retention}).
+     */
     record NotFound() implements Ended {}
 
     /** The half message was sent by another producer group; nothing changed. */

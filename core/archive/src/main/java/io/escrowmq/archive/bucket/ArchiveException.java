@@ -77,7 +77,10 @@ public final class ArchiveException extends RuntimeException {
     return copy;
   }
 
-  /** Returns a lower bound of the unreadable message's store time, for the lag of its consumers. */
+  /**
+   * Returns a lower bound of the unreadable message's store time, which is used to estimate the lag
+   * of consumers.
+   */
   public OptionalLong estimatedStoreMs() {
     return estimatedStoreMs == null ? OptionalLong.empty() : OptionalLong.of(estimatedStoreMs);
   }

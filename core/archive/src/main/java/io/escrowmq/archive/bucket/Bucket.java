@@ -27,7 +27,7 @@ public interface Bucket extends AutoCloseable {
   List<StoredObject> list(String folder);
 
   /**
-   * Lists the folders with objects directly below a folder, each with its full name and a final
+   * Lists the non-empty direct subfolders of {@code parent}, each with its full name and a final
    * slash.
    */
   default List<String> folders(String parent) {

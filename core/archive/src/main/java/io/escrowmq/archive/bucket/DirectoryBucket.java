@@ -40,7 +40,7 @@ public record DirectoryBucket(Path root) implements Bucket {
     Path folder = Objects.requireNonNull(file.getParent());
     try {
       createFolder(folder);
-      // A temporary file is readable only by its owner, like the files of a store.
+      // createTempFile also makes the file readable only by its owner, like a store's files.
       Path unfinished = Files.createTempFile(folder, "", UNFINISHED);
       try {
         write(unfinished, content);

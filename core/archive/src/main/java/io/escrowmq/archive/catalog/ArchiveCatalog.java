@@ -152,7 +152,7 @@ public final class ArchiveCatalog {
     return row == null ? TopicRow.empty(topic) : row;
   }
 
-  /** Returns the archived offsets that no trim has removed. Never blocks. */
+  /** Returns the range of a queue's archived offsets that are still readable. Never blocks. */
   public QueueBounds range(QueueId queue) {
     TopicRow row = topic(queue.topic());
     long end = row.mark(queue.queue()).endOffset();
@@ -225,7 +225,7 @@ public final class ArchiveCatalog {
         row -> {
           TrimRow trims = TrimRow.decode(row);
           onTrimmed(trims);
-          // A topic without a row needs no start offsets: its first upload starts after the trim.
+          // Topics without a row are skipped: their first upload starts after the trimmed offsets.
           trims
               .offsets()
               .forEach((topic, offsets) ->

@@ -13,8 +13,8 @@ import java.util.Map;
  * The row of an archived object.
  *
  * @param lockedUntilMs 0 if the object has no lock
- * @param unusedSinceMs the retention clock's observed time at which no message of the object was
- *     readable any more, or {@link #IN_USE}
+ * @param unusedSinceMs the time, by {@code RetentionClock.observedMs}, since which no message of
+ *     the object is readable, or {@link #IN_USE}
  * @param marks for every queue of the topic, how far the queue is uploaded including this object.
  *     The values never decrease from one object to the next, which allows a binary search
  */

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  *
  * @param firstNumber the first object that is still in the bucket
  * @param liveNumber the first object that may have readable messages
- * @param sizeBytes the size of all objects in the bucket
+ * @param sizeBytes the total size of the topic's objects in the bucket
  * @param dropped whether an operator has removed the topic from the archive
  * @param startOffsets by queue, the first offset that may be read from the archive
  */
@@ -64,7 +64,7 @@ public record TopicRow(
     return rows.apply(high);
   }
 
-  /** Returns the row after an upload. */
+  /** Returns a copy of this row that includes a newly uploaded object. */
   public TopicRow with(ObjectRow added) {
     return new TopicRow(
         topic,
@@ -78,7 +78,7 @@ public record TopicRow(
         startOffsets);
   }
 
-  /** Returns the row after the deletion of the first object. */
+  /** Returns a copy of this row without the topic's oldest object, which has been deleted. */
   public TopicRow without(ObjectRow first) {
     return new TopicRow(
         topic,
@@ -105,7 +105,7 @@ public record TopicRow(
         startOffsets);
   }
 
-  /** Raises start offsets. A lower offset has no effect. */
+  /** Returns a copy with the start offsets raised to the given ones. No start offset is lowered. */
   public TopicRow startingAt(Map<Integer, Long> offsets) {
     Map<Integer, Long> raised = new HashMap<>(startOffsets);
     offsets.forEach((queue, offset) -> raised.merge(queue, offset, Math::max));

@@ -40,7 +40,10 @@ final class KeyTable {
     return sizeBytes;
   }
 
-  /** Returns the sorted table, in which block {@code i} has the number {@code finalNumbers[i]}. */
+  /**
+   * Returns the sorted table, with each block number {@code i} replaced by {@code finalNumbers[i]},
+   * the block's index in the finished object.
+   */
   byte[] encode(int[] finalNumbers) {
     ByteBuffer table = ByteBuffer.allocate((int) sizeBytes);
     entries

@@ -61,7 +61,8 @@ public record MessageBlock(BlockEntry entry, List<Message> records) {
   }
 
   /**
-   * Returns at least one message from an offset within the block.
+   * Returns the messages from {@code fromOffset} on, up to the limits but at least one. The offset
+   * must lie within the block.
    *
    * @param envelopes whether record batches are returned whole
    */
@@ -108,7 +109,9 @@ public record MessageBlock(BlockEntry entry, List<Message> records) {
         .orElse(entry.endOffset());
   }
 
-  /** Returns the message that had this position in the engine. */
+  /**
+   * Returns the message that had this log position in the storage engine, if the block contains it.
+   */
   public Optional<Message> at(long position) {
     if (position < records.getFirst().position()
         || position >= records.getLast().position() + RecordBatch.MAX_ENTRIES) {

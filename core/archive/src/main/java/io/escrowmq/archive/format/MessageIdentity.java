@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.Message;
 import java.util.Optional;
 
 /**
- * Identifies a message of a queue that occurs in several objects. The offset alone is not
+ * Recognizes the same message in several archive objects of one queue. The offset alone is not
  * sufficient, because a store that was reset to an earlier state reuses offsets. The message's
  * bytes cannot be compared either, because a copied store gives the same message a different
  * position.

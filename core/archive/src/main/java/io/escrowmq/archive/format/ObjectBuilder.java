@@ -84,7 +84,7 @@ public final class ObjectBuilder {
     return countedBytes() >= targetBytes || blocks.size() >= MAX_BLOCKS;
   }
 
-  /** Returns the object's bytes, and releases the blocks. */
+  /** Returns the object's bytes, and frees the builder's own copies of the blocks. */
   public byte[] build(String name, String topic, Bytes previousSha256) {
     List<Integer> order =
         IntStream.range(0, blocks.size())

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The index at the end of an object.
  *
- * @param name the object's full name, which reveals an object that was stored under another name
+ * @param name the object's full name; readers compare it to detect a renamed or replaced object
  * @param previousSha256 the digest of the topic's previous object; empty for the first
  * @param blocks sorted by queue, then by offset
  */
@@ -61,7 +61,10 @@ public record ObjectIndex(
         .toArray();
   }
 
-  /** Returns the size of the index and the footer, from the last bytes of an object. */
+  /**
+   * Parses the footer at the end of {@code tail}, and returns the size of the index plus the
+   * footer.
+   */
   static int tailBytes(byte[] tail, long objectBytes) {
     ByteReader footer = new ByteReader(tail, tail.length - FOOTER_BYTES, tail.length);
     long position = footer.int64();
@@ -79,7 +82,9 @@ public record ObjectIndex(
     return (int) length + FOOTER_BYTES;
   }
 
-  /** Decodes the last bytes of an object, in which the index starts at {@code from}. */
+  /**
+   * Decodes the index, which starts at {@code from} in {@code tail}, the last bytes of an object.
+   */
   static ObjectIndex decode(byte[] tail, int from) {
     int end = tail.length - FOOTER_BYTES;
     if (ObjectChecksums.crc32c(tail, from, end - from)

@@ -41,7 +41,7 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
     return index;
   }
 
-  /** Returns empty for a damaged or foreign object. */
+  /** Returns the index, or empty if the object is damaged or not in the archive's format. */
   public Optional<ObjectIndex> indexIfIntact() {
     try {
       return Optional.of(index());

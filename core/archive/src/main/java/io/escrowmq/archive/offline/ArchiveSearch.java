@@ -27,9 +27,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Reads a topic's messages from the bucket, without a store. Each queue is reported in offset
- * order, and each message once, even if a repeated upload has left the message in two objects.
- * Single-use; blocks.
+ * Reads a topic's messages from the bucket, without a store. The listener receives each queue's
+ * messages in offset order, and each message once, even if a repeated upload has left the message
+ * in two objects. Single-use; blocks.
  */
 public final class ArchiveSearch {
 
@@ -37,8 +37,8 @@ public final class ArchiveSearch {
   private static final int MAX_MARKER_BYTES = 1024;
 
   /**
-   * The number of reported blocks that are remembered per queue to detect duplicates. Two full
-   * objects have this many blocks.
+   * The number of reported blocks that are remembered per queue to detect duplicates. The value is
+   * twice the maximum number of blocks in an object.
    */
   private static final int MAX_REMEMBERED_BLOCKS = 8192;
 
@@ -90,7 +90,7 @@ public final class ArchiveSearch {
     this.listener = listener;
   }
 
-  /** Runs the search, and returns the number of the topic's objects in the bucket. */
+  /** Runs the search, and returns how many objects the topic has in the bucket. */
   public int run() {
     List<Candidate> candidates = new ArrayList<>();
     originals(ObjectName.STORES).forEach(marker -> candidates.addAll(candidatesOf(marker)));

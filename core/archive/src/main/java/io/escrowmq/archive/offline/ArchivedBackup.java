@@ -34,7 +34,7 @@ public record ArchivedBackup(String series, Instant takenAt, String name, Stored
         : Optional.empty();
   }
 
-  /** Returns the id that is unique in the bucket. */
+  /** Returns the backup's id, {@code SERIES/MILLIS-NAME}, which is unique in the bucket. */
   public String id() {
     return inventory.name().substring(FOLDER.length());
   }

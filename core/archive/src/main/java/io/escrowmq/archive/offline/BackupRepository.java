@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps backup folders in a bucket. Files are cut into chunks that are named by their content, so
- * unchanged data is uploaded once. The inventory is written last, and makes the backup visible.
- * Only one upload of a series may run at a time. Blocks.
+ * unchanged data is uploaded once. The inventory, which lists the files and their chunks, is
+ * written last and makes the backup visible. The backups of one server form a series, in which only
+ * one upload may run at a time. Blocks.
  */
 public record BackupRepository(Bucket bucket) {
 

@@ -45,7 +45,9 @@ public record S3Address(String origin, List<String> segments) {
     return AMAZON_VIRTUAL_HOST.matcher(origin).matches();
   }
 
-  /** Returns the bucket's root. Path style needs at least one segment. */
+  /**
+   * Returns the bucket's URL without the prefix. In path style, {@code segments} must not be empty.
+   */
   public String bucketUrl(boolean pathStyle) {
     return pathStyle ? origin + "/" + segments.getFirst() : origin;
   }

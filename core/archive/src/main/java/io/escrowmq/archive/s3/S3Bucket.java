@@ -96,7 +96,8 @@ public final class S3Bucket implements Bucket {
     try {
       send(SdkHttpMethod.DELETE, object, Map.of(), 0);
     } catch (ArchiveException e) {
-      // Some servers report that the version is already gone.
+      // Some servers answer NoSuchKey or NoSuchVersion, which map to DAMAGED. The object is gone,
+      // so the delete has succeeded.
       if (e.reason() != ArchiveException.Reason.DAMAGED) {
         throw e;
       }
@@ -122,7 +123,7 @@ public final class S3Bucket implements Bucket {
                 .filter(entry -> !entry.text("Key").endsWith("/"))
                 .forEach(entry ->
                     objects.add(new ListedObject(objectOf(entry, folder), modifiedAt(entry)))));
-    // Not every server lists the newest version of a name first.
+    // Sort here, because not every server lists the newest version of an object first.
     return objects.stream()
         .sorted(
             Comparator.comparing((ListedObject it) -> it.object().name())
@@ -174,7 +175,7 @@ public final class S3Bucket implements Bucket {
   private S3Document listPage(Map<String, String> selection, Map<String, String> cursor) {
     Map<String, String> query = new TreeMap<>(cursor);
     query.putAll(options.listsVersions() ? Map.of("versions", "") : Map.of("list-type", "2"));
-    // A page that ends with a folder may have no version marker.
+    // Omit an empty version marker, which results from a page that ends with a folder.
     query.remove("version-id-marker", "");
     query.putAll(selection);
     S3Request request = new S3Request(SdkHttpMethod.GET, "", query, Map.of(), MAX_DOCUMENT_BYTES);

@@ -29,7 +29,10 @@ record S3Error(int status, String code, String message) {
     return RETRIABLE_STATUSES.contains(status) || RETRIABLE_CODES.contains(code);
   }
 
-  /** The status 404 alone does not mean a missing object: a missing bucket has the same status. */
+  /**
+   * Maps the error by its code. The status would not suffice, because both a missing object and a
+   * missing bucket give 404.
+   */
   ArchiveException toException(String bucketUrl, String method, String key) {
     return switch (code) {
       case "NoSuchKey", "NoSuchVersion" -> ArchiveException.damaged(key, "is missing", null);

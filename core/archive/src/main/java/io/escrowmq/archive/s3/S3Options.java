@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
  * @param prefix the start of all keys: empty, or ending with a slash
  * @param secret called for each request, so that a changed secret needs no restart
  * @param listsVersions whether listings include versions that were overwritten or deleted by name
- * @param timeout the limit of one attempt, including the transfer
+ * @param timeout the time limit of one attempt of a request, including the transfer of the body
  */
 public record S3Options(
     String bucketUrl,

@@ -100,7 +100,7 @@ final class BrokerTrustManager extends X509ExtendedTrustManager {
 
   private List<Certificate> ownChain() throws CertificateException {
     try {
-      // The file may also contain the key, comments or a byte-order mark.
+      // Extract the certificates: the file may also contain the key, comments or a byte-order mark.
       String blocks =
           Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----")
               .matcher(Files.readString(chainFile, StandardCharsets.ISO_8859_1))

@@ -90,8 +90,8 @@ final class JobInstance {
   WorkerReport.JobReport report() {
     Map<String, WorkerReport.DeliveryReport> reports = new HashMap<>();
     deliveries.forEach((table, consumer) -> reports.put(table, consumer.report()));
-    // A stream application's warning is not reported as an error here, because the brokers report
-    // such warnings themselves.
+    // lastError() may be just the stream application's warning. Omit it then, because the brokers
+    // report such warnings themselves.
     String error =
         Optional.ofNullable(streams)
             .flatMap(it -> it.lastError().filter(text -> !it.warning().equals(Optional.of(text))))

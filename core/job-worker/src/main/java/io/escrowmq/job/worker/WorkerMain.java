@@ -35,8 +35,8 @@ public final class WorkerMain {
     // Standard output carries the messages to the server, so text that a user function prints is
     // redirected to standard error.
     System.setOut(System.err);
-    // The planner turns the logging of streams off. The errors of a trial run go to the run's
-    // caller, and do not belong in the server's log.
+    // The planner disables the log of the streams library: errors in a trial run of a script are
+    // returned to the operator, and do not belong in the server's log.
     System.setProperty("streams.log.level", arguments[0].equals("planner") ? "OFF" : "WARN");
     int status = 0;
     try {
@@ -52,7 +52,7 @@ public final class WorkerMain {
       LoggerFactory.getLogger(WorkerMain.class).error("{}", e.toString(), e);
       status = 1;
     }
-    // A function may never return, so the process does not wait for its threads.
+    // Halt without waiting for other threads, because a user's function might never return.
     Runtime.getRuntime().halt(status);
   }
 }

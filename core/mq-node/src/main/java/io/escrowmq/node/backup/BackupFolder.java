@@ -59,9 +59,9 @@ record BackupFolder(Path folder, BackupManifest manifest) {
   }
 
   /**
-   * Creates a directory on which a store can be opened. With {@code links}, immutable files are
-   * hard-linked, which is suitable only for a temporary copy. Throws {@code Corrupt} if a file is
-   * missing or does not match the manifest.
+   * Copies the backup's files into the new directory {@code target}, on which a store can then be
+   * opened. With {@code links}, immutable files are hard-linked, which is suitable only for a
+   * temporary copy. Throws {@code Corrupt} if a file is missing or does not match the manifest.
    */
   void copyTo(Path target, boolean links, LongConsumer progress) throws IOException {
     ChecksummingCopier copies = new ChecksummingCopier(progress);
@@ -70,8 +70,8 @@ record BackupFolder(Path folder, BackupManifest manifest) {
     for (BackupFile file : manifest.files()) {
       copied += links && file.finished() ? 0 : file.bytes();
     }
-    // Keep a reserve: a store may be running on this disk, and rejects messages before the disk is
-    // full.
+    // Leave a tenth of the disk free: a running store on the same disk would start to reject
+    // messages before the disk is completely full.
     FileTree.requireSpace(
         target, copied + Files.getFileStore(target).getTotalSpace() / RESERVE_DIVISOR);
     for (BackupFile file : manifest.files()) {

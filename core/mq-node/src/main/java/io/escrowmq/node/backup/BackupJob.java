@@ -50,8 +50,8 @@ final class BackupJob {
   }
 
   /**
-   * Cancels the backup at the next opportunity; returns false on a timeout. The thread is not
-   * interrupted, because that would close the files that it is reading, which belong to the store.
+   * Cancels the backup at its next progress report; returns false on a timeout. The thread is not
+   * interrupted, because an interrupt would close the store's files that the thread is reading.
    */
   boolean stop(Duration timeout) {
     stopping = true;

@@ -60,9 +60,10 @@ public final class BackupManager implements AutoCloseable {
   }
 
   /**
-   * Starts a backup in the background. The destination is the name of a new folder, or its path
-   * within the backup directory; if empty, the name is derived from the time. Verification opens a
-   * store on the backup and reads it completely. Throws if the backup cannot be started.
+   * Starts a backup in the background. {@code to} is the name or path of a new folder directly
+   * inside the backup directory; if empty, the name is derived from the time. With {@code verify},
+   * a store is opened on the finished backup and read completely. Throws if the backup cannot be
+   * started.
    */
   public BackupState begin(RunningServer server, Optional<String> to, boolean verify) {
     return start(server, to, verify, Optional.empty());

@@ -19,9 +19,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Restores a backup into a store on which a server can be started. For the same engine the files
- * are copied, which preserves all positions; for any other engine the contents are copied. In both
- * cases the store is read completely before a server can open it. Single-use and blocking.
+ * Restores a backup into a store on which a server can be started. If the target has the backup's
+ * engine, the files are copied, which preserves all log positions; otherwise the messages and rows
+ * are copied with {@code StorageCopy}. In both cases the store is read completely before a server
+ * can open it. Single-use and blocking.
  */
 public final class BackupRestore {
 
@@ -59,8 +60,8 @@ public final class BackupRestore {
   }
 
   /**
-   * Runs the restore. Throws without any change if the backup or the target is unusable, and also
-   * throws if the restore is aborted.
+   * Runs the restore, and throws {@code StorageCopyException} on failure. If the backup or the
+   * target is unusable, nothing has been changed.
    */
   public Restored run(StorageCopy.Progress progress) {
     try {

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param done the progress of the step, in bytes or messages; see {@link BackupStep}
  * @param total the total of the step in the same unit; 0 if unknown
  * @param takenAt the backup contains every write acknowledged before this time; set when finished
- * @param bytes the total size of the files, some of which may be shared with the store; set when
- *     finished
+ * @param bytes the total size of the files, some of which may be hard links to the store's files;
+ *     set when finished
  * @param shards the shards in the backup, if several servers share the store; set when finished
  */
 public record BackupState(

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 record BackupUploader(ArchiveOptions archive) {
 
   /**
-   * The file in the backup directory with a random id. Uploaded backups with the same id form a
-   * series, whose members share unchanged chunks in the bucket.
+   * The file in the backup directory that contains a random id. Uploaded backups with the same id
+   * form a series, whose members share unchanged chunks in the bucket.
    */
   private static final String SERIES_FILE = ".archive-series";
 

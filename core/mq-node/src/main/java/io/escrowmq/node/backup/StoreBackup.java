@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one backup. The engine writes a snapshot into a staging directory next to its own files,
- * where hard links are cheap, and the files are then linked or copied into the backup folder. A
- * database is first copied into a store of the default engine. Single-use and blocking.
+ * Makes one backup. The engine writes a snapshot into a staging directory inside the store's
+ * directory, so that the snapshot can use hard links, and the files are then linked or copied into
+ * the backup folder. A database is first copied into a store of the default engine. Single-use and
+ * blocking.
  */
 final class StoreBackup {
 

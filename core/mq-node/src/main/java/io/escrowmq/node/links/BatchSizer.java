@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Adapts the size of the batches that a link copies between sites to the throughput of the
  * connection. A batch must be large enough to amortize the round trip, but not much larger, because
- * an urgent message waits for up to two batches. Not thread-safe.
+ * a new message in another topic may have to wait for the transfer of two batches. Not thread-safe.
  */
 final class BatchSizer {
 
@@ -20,7 +20,8 @@ final class BatchSizer {
 
   /**
    * The fraction of the size limit at which a batch counts as full. The fraction is below 1,
-   * because the limit also counts properties that are not sent.
+   * because the source applies the limit to stored messages, and strips some of their properties
+   * before sending.
    */
   private static final double MIN_FULL_FRACTION = 0.6;
 
@@ -31,7 +32,10 @@ final class BatchSizer {
     return maxBytes;
   }
 
-  /** Records how long a full batch took, including the pause of the rate limit. */
+  /**
+   * Adapts the limit so that a batch takes about seven seconds. {@code durationMs} is the time that
+   * a full batch took, including the pause of the rate limit.
+   */
   void onFullBatch(LinkBatch batch, long durationMs) {
     long fitting = scannedBytes(batch) * TARGET_DURATION_MS / Math.max(1, durationMs);
     maxBytes =

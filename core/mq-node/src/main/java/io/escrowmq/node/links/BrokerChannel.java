@@ -68,7 +68,9 @@ final class BrokerChannel implements RemoteEndpoint.Transport {
     }
   }
 
-  /** Whether retrying cannot help until an operator acts. */
+  /**
+   * Whether a failure is a rejection that persists until an operator acts, such as a denied login.
+   */
   static boolean isRefusal(RuntimeException failure) {
     return failure instanceof BrokerException known && known.code().kind() == ErrorCode.Kind.USER;
   }
@@ -144,7 +146,7 @@ final class BrokerChannel implements RemoteEndpoint.Transport {
     return link.call(current, call, body, waitMs);
   }
 
-  /** Returns the open connection, after waiting briefly for one. */
+  /** Returns the open connection; waits up to five seconds if there is none. */
   Optional<LinkConnection> awaitConnection() {
     link.threads().await(connected, REPORT_CHECK_INTERVAL_MS);
     return Optional.ofNullable(connection).filter(LinkConnection::isOpen);

@@ -152,7 +152,10 @@ final class LinkConnection implements AutoCloseable {
     }
   }
 
-  /** Extends the timeout while a large response is arriving. */
+  /**
+   * Waits for a response. The timeout starts again, up to 30 times, if bytes of an incomplete frame
+   * have arrived meanwhile.
+   */
   private InboundFrame await(CompletableFuture<InboundFrame> response, long timeoutMs)
       throws ExecutionException, InterruptedException, TimeoutException {
     for (int extensions = 0; ; extensions++) {
@@ -189,7 +192,9 @@ final class LinkConnection implements AutoCloseable {
     return require(call(request, 0));
   }
 
-  /** Returns a successful response, and throws a {@link BrokerException} for any other. */
+  /**
+   * Returns the response if its code is SUCCESS, and otherwise throws a {@link BrokerException}.
+   */
   InboundFrame require(InboundFrame response) {
     if (response.code() == ProtocolCodes.SUCCESS) {
       return response;

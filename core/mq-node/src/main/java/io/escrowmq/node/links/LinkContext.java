@@ -65,7 +65,10 @@ record LinkContext(
     return bytes;
   }
 
-  /** Exchanges reports, and verifies that the other server belongs to the expected site. */
+  /**
+   * Exchanges status reports with the other server, and verifies that it belongs to the expected
+   * site.
+   */
   SiteReport exchangeReports(LinkConnection connection, SiteReport own) {
     SiteReport response =
         new RemoteEndpoint((call, body, waitMs) -> call(connection, call, body, waitMs))

@@ -59,7 +59,10 @@ public final class LinkRunner implements ConnectorState {
                 .toList());
   }
 
-  /** Starts the site's links without waiting for a connection. They stop with the broker. */
+  /**
+   * Starts the site's links without waiting for a connection. The links stop when the broker
+   * closes.
+   */
   public static void startAll(SiteSettings site, MessageBroker broker, TimeSource time) {
     LinkEngine engine = broker.linkEngine();
     for (LinkSettings settings : site.links()) {

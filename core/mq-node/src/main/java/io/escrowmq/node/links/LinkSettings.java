@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A link that this server opens.
+ * The settings of a link, which copies topics between this site and another. This server opens the
+ * connections.
  *
  * @param site the name of the other site
  * @param maxBytesPerSecond the limit for each direction, after compression; 0 for none
- * @param linger the pause after a batch that has emptied the queues
+ * @param linger the pause before the next batch when no more messages are waiting
  */
 public record LinkSettings(
     String site,
@@ -21,7 +22,10 @@ public record LinkSettings(
     long maxBytesPerSecond,
     Duration linger) {
 
-  /** The product at the other site. A link from RocketMQ takes its topics from the migration. */
+  /**
+   * The product at the other site. A link from RocketMQ copies the topics that {@code ./mq migrate
+   * --follow} has recorded in the store.
+   */
   public enum Kind {
     ESCROWMQ,
     ROCKETMQ

@@ -33,7 +33,10 @@ record RocketMqClient(LinkConnection connection, String broker) {
   private static final int MAX_PULL_MESSAGES = 1_000;
   private static final int MAX_PULL_BYTES = 256 << 10;
 
-  /** The result of a pull. {@code next} skips the offsets that the broker has deleted. */
+  /**
+   * The result of a pull. {@code next} is the offset for the next pull, past any messages that the
+   * broker has deleted; {@code end} is the queue's end offset.
+   */
   record PulledPage(List<Message> messages, long next, long end) {}
 
   PulledPage pull(QueueId queue, long offset) {

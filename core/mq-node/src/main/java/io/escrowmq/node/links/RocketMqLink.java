@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Continues {@code ./mq migrate --follow}: copies new messages and consumer offsets from the old
- * cluster.
+ * Keeps copying new messages and consumer offsets from a RocketMQ cluster, after {@code ./mq
+ * migrate --follow} has copied the existing ones.
  */
 final class RocketMqLink implements ConnectorState {
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection connection) {
 
   /**
-   * Queries the name servers in turn until one query succeeds. If all fail, the error lists every
-   * cause, so that an unreachable server does not hide another server's rejection.
+   * Queries the other site's name servers in turn until one query succeeds. If all fail, the error
+   * lists every cause, so that an unreachable server does not hide another server's rejection.
    */
   static SiteDirectory query(LinkContext link, int attempt) {
     int servers = link.settings().remote().addresses().size();

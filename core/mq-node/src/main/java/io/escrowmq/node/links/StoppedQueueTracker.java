@@ -46,11 +46,11 @@ final class StoppedQueueTracker {
   }
 
   /**
-   * Stores a batch that was read with the limit {@code maxBytes}, and whose transfer began at
-   * {@code startMs}.
+   * Stores a batch at the receiver. The batch was read with the limit {@code maxBytes}, and its
+   * transfer began at {@code startMs}.
    */
   void store(LinkSession session, LinkBatch batch, int maxBytes, long startMs) {
-    // A message above the limit is the only one in its batch.
+    // Look for a message larger than maxBytes. Such a message is always alone in its batch.
     batch.parts().stream()
         .filter(it -> it.records().size() == 1 && it.records().getFirst().size() > maxBytes)
         .findFirst()

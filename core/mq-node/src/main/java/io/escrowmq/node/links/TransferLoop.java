@@ -105,8 +105,8 @@ final class TransferLoop {
   }
 
   /**
-   * Copies batches until the link or the connection closes, or until the stopped queues are due for
-   * a retry in a new session.
+   * Copies batches until the link or the connection closes, or until it is time to open a new
+   * session, which retries the queues that an error has stopped.
    */
   private void copy(LinkSession session, LinkConnection connection) {
     long reopenAtMs = link.time().steadyMs() + reopenBackoff.nextDelayMs();

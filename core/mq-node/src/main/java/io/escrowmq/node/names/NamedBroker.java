@@ -28,9 +28,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * A view of a broker under one of several broker names. The view contains only the queues that
  * belong to that name; see {@link QueueNumberMapping}. Thread-safe.
  *
- * @param advertised the name and its addresses, which change when a listener is bound
- * @param streams the same for every name, because stream instances use the broker's own queue
- *     numbers
+ * @param advertised the name and its addresses, which are filled in as listeners are bound
+ * @param streams the same for every broker name, because stream applications use the broker's
+ *     internal queue numbers
  */
 public record NamedBroker(
     AtomicReference<BrokerIdentity> advertised,
@@ -122,12 +122,12 @@ public record NamedBroker(
     return new NamedRoutes(broker, namedBrokers.stream().map(Routes::ofOne).toList());
   }
 
-  /** Sets the address at which clients reach this name. */
+  /** Sets the address at which clients reach the listener of this broker name. */
   public void advertise(InetSocketAddress resolved) {
     advertised.set(identity().at(resolved));
   }
 
-  /** Sets the address at which the clients of a protocol reach this name. */
+  /** Sets the address at which the clients of a protocol reach this broker name. */
   public void advertise(String protocol, InetSocketAddress resolved) {
     advertised.set(identity().with(protocol, resolved));
   }

@@ -116,7 +116,7 @@ record NamedGroupDirectory(
     }
   }
 
-  /** Returns the protocol's own connection if the connection belongs to this name. */
+  /** Unwraps a {@code NamedConnection} of this broker name; empty for any other connection. */
   private Optional<ClientConnection> unwrapIfLocal(ClientConnection connection) {
     return connection instanceof NamedConnection named
             && named.queueNumberMapping().equals(queueNumberMapping)

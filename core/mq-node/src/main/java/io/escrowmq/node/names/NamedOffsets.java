@@ -14,8 +14,8 @@ import java.util.OptionalLong;
 
 /**
  * The offset and lookup services of one broker name. A lookup by position finds a message under any
- * name. A lookup by key or id finds a message only under the name that has its queue, because tools
- * query every name and show all results.
+ * broker name. A lookup by key or id finds a message only under the name that has its queue,
+ * because tools query every name and would otherwise show duplicates.
  */
 record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements OffsetServices {

@@ -45,7 +45,10 @@ record NamedPopServices(PopServices delegate, QueueNumberMapping queueNumberMapp
     return delegate.peek(toInternal(request)).thenApply(this::toExternal);
   }
 
-  /** Waiting requests that accept any queue are counted under every broker name. */
+  /**
+   * Counts the waiting POP requests. A request for any queue is counted under every broker name,
+   * whichever name received it.
+   */
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
     return delegate.waiting(consumerGroup, topic, innerQueue(queue));

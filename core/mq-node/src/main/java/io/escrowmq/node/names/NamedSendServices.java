@@ -143,7 +143,7 @@ final class NamedSendServices implements SendServices {
 
   /** Translates a request for the underlying broker. */
   SendRequest toInternal(SendRequest request) {
-    // A producer's queue count for a new topic applies to each name.
+    // If the send creates the topic, each broker name gets the requested number of queues.
     int queuesOfNewTopic = request.defaultTopicQueues() * queueNumberMapping.count();
     return request.toBuilder()
         .newTopic(request.defaultTopic(), queuesOfNewTopic)
@@ -153,7 +153,8 @@ final class NamedSendServices implements SendServices {
 
   /**
    * Returns the queue number in the underlying broker. If the producer has not chosen a queue,
-   * applies the broker's rule for ordering keys and compaction keys to this name's queues.
+   * chooses among the queues of this broker name: by the ordering key or compaction key, or else
+   * round-robin.
    */
   private int innerQueue(SendRequest request) {
     if (request.topic().equals(SagaDesk.TOPIC)

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The topic services of one broker name, which show only the queues that belong to that name. Each
- * broker name is also a routable topic.
+ * The topic services of one broker name, which show only the queues that belong to that name. As in
+ * RocketMQ, a route lookup for a topic named like a broker succeeds too.
  */
 record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping, List<String> names)
     implements TopicServices {
@@ -20,8 +20,9 @@ record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping,
     if (found.isEmpty() && names.contains(topic)) {
       return Optional.of(TopicConfig.of(topic, queueNumberMapping.of(1)));
     }
-    // The saga topic is writable under every broker name. A saga start within a transaction must go
-    // to the name that received the transaction's first message.
+    // Every broker name offers the saga topic's single queue, because a message that starts a saga
+    // within a transaction must go to the broker name that received the transaction's first
+    // message.
     return found.map(it ->
         isShared(it)
             ? QueueNumberMapping.withQueues(it, queueNumberMapping.of(1), 1)

@@ -23,7 +23,7 @@ final class OffsetResetCoalescer {
 
   private record Key(String consumerGroup, String topic) {}
 
-  /** The offsets collected since the last notification, by the index of the name. */
+  /** The offsets collected since the last notification, by the index of the broker name. */
   private static final class PendingReset {
     private final Map<Integer, Map<QueueId, Long>> parts = new TreeMap<>();
   }
@@ -43,7 +43,10 @@ final class OffsetResetCoalescer {
     this.delayedExecutor = delayedExecutor;
   }
 
-  /** Adds a reset of one name's queues, given by that name's queue numbers. */
+  /**
+   * Adds the reset offsets of the broker name with this index. The queues have their external
+   * numbers.
+   */
   void add(int index, String consumerGroup, String topic, Map<QueueId, Long> offsets) {
     Key key = new Key(consumerGroup, topic);
     PendingReset pendingReset;

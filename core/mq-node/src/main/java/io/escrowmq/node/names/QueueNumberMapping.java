@@ -15,20 +15,21 @@ import java.util.stream.Collectors;
 
 /**
  * Translates queue numbers for a broker that clients see under several broker names. Internal
- * numbers are the broker's own; external numbers are those that the clients of one name see. A name
- * has every {@code count}-th queue of a topic, starting at {@code index} and renumbered from 0, so
- * existing queues keep their numbers when a topic grows. Messages carry the name's address as their
- * store host, so that clients send them back there.
+ * numbers are the broker's own; external numbers are those that clients see under the one broker
+ * name that this mapping serves. Of {@code count} names, that name has every {@code count}-th queue
+ * of a topic, starting at {@code index} and renumbered from 0, so existing queues keep their
+ * numbers when a topic grows. Delivered messages carry the name's address as their store host, so
+ * that consumers return failed messages to that address.
  */
 record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> address) {
 
   /**
-   * The number added to a queue number of another broker name when a message of that queue has to
-   * be shown under this name. No topic has this many queues.
+   * Added to the internal number of a queue that belongs to another broker name, to give that queue
+   * an external number. No topic has this many queues.
    */
   static final int FOREIGN_QUEUE_BASE = 1 << 24;
 
-  /** Returns the broker's number for a queue of this name. */
+  /** Converts a queue number that clients use into the broker's internal number. */
   int toInternal(int external) {
     return external >= FOREIGN_QUEUE_BASE
         ? external - FOREIGN_QUEUE_BASE
@@ -39,7 +40,7 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
     return new QueueId(external.topic(), toInternal(external.queue()));
   }
 
-  /** Returns this name's number for a queue of the broker. */
+  /** Converts an internal queue number into the number that clients see under this broker name. */
   int toExternal(int internal) {
     return internal % count == index ? internal / count : FOREIGN_QUEUE_BASE + internal;
   }
@@ -52,12 +53,12 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
     return internal.queue() % count == index;
   }
 
-  /** Returns how many of a topic's queues belong to this name. */
+  /** Returns how many of a topic's queues belong to this broker name. */
   int of(int queues) {
     return (queues - index + count - 1) / count;
   }
 
-  /** Returns a topic as seen under this name, possibly with no queues. */
+  /** Returns a topic as seen under this broker name, possibly with no queues. */
   TopicConfig toExternal(TopicConfig topic) {
     return withQueues(topic, of(topic.readQueues()), of(topic.writeQueues()));
   }
@@ -74,8 +75,9 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
   }
 
   /**
-   * Returns the total number of queues that a topic needs for this name to have {@code wantedHere}
-   * of them. Returns the current total, {@code now}, if this name already has that many.
+   * Returns the total number of queues that a topic needs for this broker name to have {@code
+   * wantedHere} of them. Returns the current total, {@code now}, if this name already has that
+   * many.
    */
   int total(int wantedHere, int now) {
     return of(now) == wantedHere ? now : wantedHere * count;
@@ -97,7 +99,7 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
     return internal.stream().filter(this::has).map(this::toExternal).collect(Collectors.toSet());
   }
 
-  /** Returns the entries for this name's queues, with translated queue numbers. */
+  /** Returns the entries for the queues of this broker name, keyed by their external numbers. */
   <T> Map<QueueId, T> toExternal(Map<QueueId, T> internal) {
     Map<QueueId, T> mine = new LinkedHashMap<>();
     internal.forEach((queue, value) -> {
@@ -108,7 +110,10 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
     return mine;
   }
 
-  /** Translates each inner map to this name's queues. */
+  /**
+   * Applies {@code toExternal(Map)} to each value, dropping the queues of other broker names. The
+   * outer keys are unchanged.
+   */
   <T> Map<String, Map<QueueId, T>> toExternalByName(Map<String, Map<QueueId, T>> internal) {
     Map<String, Map<QueueId, T>> mine = new TreeMap<>();
     internal.forEach((name, table) -> mine.put(name, toExternal(table)));

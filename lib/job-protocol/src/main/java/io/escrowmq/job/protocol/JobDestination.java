@@ -3,7 +3,10 @@ package io.escrowmq.job.protocol;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.jspecify.annotations.Nullable;
 
-/** The address and the credentials of a destination. The string form omits both. */
+/**
+ * The address and the credentials of a web hook or database to which an SQL job delivers rows.
+ * {@code toString()} omits both, to keep secrets out of logs.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface JobDestination {
   /**

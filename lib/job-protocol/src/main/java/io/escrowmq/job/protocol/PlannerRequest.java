@@ -11,10 +11,13 @@ import java.util.List;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface PlannerRequest {
-  /** Compiles the script of a job, and compares its tables with the session's sample. */
+  /**
+   * Compiles the script of a job, and warns if the session's sampled messages do not match the
+   * declared tables.
+   */
   record Compile(long session, String job, String script) implements PlannerRequest {}
 
-  /** Checks that a database can store the rows of a table of a script. */
+  /** Checks that a destination database can store the rows that a script delivers to it. */
   record CheckDatabase(
       String job, String script, JobDelivery delivery, JobDestination.Jdbc database)
       implements PlannerRequest {}

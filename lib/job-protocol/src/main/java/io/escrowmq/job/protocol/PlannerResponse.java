@@ -56,17 +56,18 @@ public sealed interface PlannerResponse {
       implements PlannerResponse {}
 
   /**
-   * One result.
+   * One output row of a trial run.
    *
    * @param values the text of each column, in order; text keeps decimals exact in every client
-   * @param incomplete whether the start or the end of the sample cuts the row's window
+   * @param incomplete whether the row's window extends beyond the sample, so that messages may be
+   *     missing from the result
    */
   record TrialRow(String table, Map<String, @Nullable String> values, boolean incomplete) {}
 
   /**
    * The row counts of a trial run.
    *
-   * @param errors the first causes of failed rows
+   * @param errors the error messages of the first failed rows
    */
   record TrialStatistics(
       long read, long filtered, long failed, long late, long waiting, List<String> errors) {}

@@ -70,7 +70,7 @@ public final class TimeSliceFile {
     return slots.capacity() / SLOT_BYTES;
   }
 
-  /** Records that the current thread computes for a job. */
+  /** Records that the current thread starts a time slice of the job. */
   public synchronized void begin(String job) {
     int position = 0;
     while (slots.getLong(position) != 0) {

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All jobs that a worker must run. The server sends an assignment with the next number after every
- * change.
+ * All jobs that a worker must run. After every change, the server sends a new assignment with an
+ * incremented {@code number}.
  */
 public record WorkerAssignment(long number, List<AssignedJob> jobs) {
 
   /**
-   * One job. The worker restarts the job if any component changes.
+   * One job. The worker restarts the job if any field of this record changes.
    *
    * @param destinations by table name; lacks the tables whose destination the job may not use
    */
@@ -20,7 +20,7 @@ public record WorkerAssignment(long number, List<AssignedJob> jobs) {
       StoredJob job, BrokerAccess access, Map<String, JobDestination> destinations) {}
 
   /**
-   * How a job connects.
+   * The address and credentials with which a job connects to the brokers.
    *
    * @param certificateFile the server's certificate chain; null to connect without TLS
    * @param secret the secret of the job's login; null without authentication

@@ -23,9 +23,10 @@ public record WorkerReport(long assignmentNumber, Map<String, JobReport> jobs) {
    * The status of one delivery since the job's last start.
    *
    * @param rejected the messages that were skipped or became dead letters
-   * @param error why a queue is waiting; otherwise empty
+   * @param error why the delivery of a queue is stalled; otherwise empty
    * @param errorSinceMs when the error began, in milliseconds since the epoch
-   * @param blocked whether the error concerns one message, so that waiting will not end the error
+   * @param blocked whether the destination rejects a particular message, so that retries will not
+   *     help
    * @param lastRejection the last rejected message and the cause; otherwise empty
    */
   public record DeliveryReport(

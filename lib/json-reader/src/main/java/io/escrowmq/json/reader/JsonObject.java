@@ -49,12 +49,17 @@ public final class JsonObject {
     this.known = strict ? new TreeSet<>() : null;
   }
 
-  /** Reads without conversions between types. Error messages begin with the subject. */
+  /**
+   * Returns a strict instance, which converts no types. Error messages begin with {@code subject}.
+   */
   public static JsonObject strict(String subject, @Nullable Object value, ErrorFactory errors) {
     return new JsonObject(subject, value, errors, true);
   }
 
-  /** Also accepts numbers and booleans in quotes, and reads numbers and booleans as strings. */
+  /**
+   * Returns a lenient instance, which accepts a quoted number or boolean, and an unquoted one where
+   * a string is expected.
+   */
   public static JsonObject lenient(String subject, @Nullable Object value, ErrorFactory errors) {
     return new JsonObject(subject, value, errors, false);
   }

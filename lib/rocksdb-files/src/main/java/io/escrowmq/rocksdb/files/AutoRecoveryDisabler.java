@@ -4,11 +4,11 @@ import org.rocksdb.ColumnFamilyOptions;
 
 /**
  * Prevents RocksDB's automatic recovery after a flush or write has run out of space. As soon as
- * space is available, that recovery would flush all memtables. The engine would not have chosen
- * that moment, so the files would contain a state that never existed. The recovery also flushes one
- * column family at a time, so a kill in between would leave files that contradict the log. Instead,
- * a database that cannot write stays unchanged and readable until it is reopened. Compactions that
- * ran out of space are still retried.
+ * space is available, that recovery would flush all memtables. The storage engine flushes only at
+ * consistent points, so a flush at an arbitrary moment could persist an inconsistent state. The
+ * recovery also flushes one column family at a time, so a kill in between would leave files that
+ * contradict the log. Instead, a database that cannot write stays unchanged and readable until it
+ * is reopened. Compactions that ran out of space are still retried.
  *
  * <p>RocksDB has no option for this. However, {@code SstFileManagerImpl::ClearError} waits until
  * the file system has space for the largest write buffer of all column families, as announced by

@@ -6,8 +6,8 @@ import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
 
 /**
- * Keeps RocksDB's flushes and compactions from delaying the syncs of a log on the same disk. Only
- * for a database whose writers never wait for compactions. Close it after the database.
+ * Keeps RocksDB's flushes and compactions from delaying the syncs of a log on the same disk. Use
+ * only for a database whose writers never wait for compactions. Close the pacer after the database.
  */
 public final class BackgroundWritePacer implements AutoCloseable {
 
@@ -24,7 +24,8 @@ public final class BackgroundWritePacer implements AutoCloseable {
   /**
    * Limits the write rate of the database, and gives the compaction threads of the process the
    * lowest CPU priority. Flushes keep their priority, because checkpoints wait for them. The I/O
-   * priority stays too, because a file system's journal can make a sync wait for other files.
+   * priority is not lowered, because a file system's journal can make the log's sync wait for the
+   * compactions' writes.
    */
   public void applyTo(DBOptions options) {
     options.setRateLimiter(limiter).setBytesPerSync(BYTES_PER_SYNC);

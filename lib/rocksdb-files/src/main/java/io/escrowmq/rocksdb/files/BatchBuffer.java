@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Collects changes in RocksDB's serialized write batch format, so that a group crosses JNI once
- * instead of once per row. Not thread-safe.
+ * Collects changes in RocksDB's serialized write batch format, so that many changes take one JNI
+ * call instead of one per row. Not thread-safe.
  *
  * <p>The format (RocksDB, {@code write_batch.cc}): sequence (8 bytes, zero), count (4 bytes, little
  * endian), then per record a tag, the column family, the key, for a put the value, and for a range

@@ -21,7 +21,7 @@ import org.rocksdb.RocksIterator;
  * #close} waits for current accesses and rejects later ones, which would crash the native library.
  * Thread-safe.
  *
- * @param <F> the enum of the families that every such database has
+ * @param <F> the enum that lists the database's fixed column families
  */
 public final class ColumnFamilyHandles<F extends Enum<F>> {
 
@@ -41,8 +41,9 @@ public final class ColumnFamilyHandles<F extends Enum<F>> {
   }
 
   /**
-   * Wraps the families of a newly opened database. Their handles come first, in the order of the
-   * enum constants. {@code failure} converts an error, given the name of the operation.
+   * Wraps the families of a newly opened database. {@code opened} must start with their handles, in
+   * the order of the enum constants. {@code failure} converts an error, given the name of the
+   * operation.
    */
   public ColumnFamilyHandles(
       RocksDB database,

@@ -13,8 +13,9 @@ import org.rocksdb.SstFileManager;
 public final class CompactionSpaceLimiter implements AutoCloseable {
 
   /**
-   * The total size limit given to RocksDB. The files never reach it, and it is less than the space
-   * that {@link AutoRecoveryDisabler} makes RocksDB wait for.
+   * The total size limit given to RocksDB. The files never reach this size; {@code set} reserves
+   * all of it except the bytes that compactions may use. The value is below the free space that
+   * {@link AutoRecoveryDisabler} makes RocksDB wait for.
    */
   private static final long LIMIT = 1L << 60;
 

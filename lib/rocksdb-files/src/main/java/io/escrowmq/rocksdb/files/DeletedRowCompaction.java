@@ -31,10 +31,16 @@ public final class DeletedRowCompaction<F extends Enum<F>>
    */
   public static final long TOMBSTONE_TTL_SECONDS = 86_400;
 
-  /** Larger families are left to RocksDB, because closing the store waits for the compaction. */
+  /**
+   * Larger column families are left to RocksDB's own compactions, because a manual compaction
+   * delays closing the store.
+   */
   private static final long MAX_FAMILY_BYTES = 2L << 30;
 
-  /** Limits the average rate at which rows are rewritten. */
+  /**
+   * After a compaction, one poll is skipped for each this many bytes written, which limits the
+   * average write rate.
+   */
   private static final long BYTES_PER_POLL = 32L << 20;
 
   private static final long OUTPUT_FILE_BYTES = 64L << 20;
@@ -110,8 +116,8 @@ public final class DeletedRowCompaction<F extends Enum<F>>
 
   /**
    * Estimates the space that a compaction would free, as the larger of two estimates. One assumes
-   * that each tombstone deletes a row of average size. The other assumes that the data above the
-   * last level replaces as much deleted data.
+   * that each tombstone deletes a row of average size. The second assumes that each byte above the
+   * last LSM level makes one byte in that level obsolete.
    */
   private long estimateDeletedBytes(ColumnFamilyHandle family, ColumnFamilyMetaData metadata)
       throws RocksDBException {
@@ -127,7 +133,8 @@ public final class DeletedRowCompaction<F extends Enum<F>>
   }
 
   /**
-   * Returns whether one of RocksDB's own compactions has taken a file since the files were listed.
+   * Returns whether the error means that one of RocksDB's own compactions has claimed or deleted a
+   * file since the files were listed.
    */
   private static boolean isConflict(RocksDBException e) {
     Status status = e.getStatus();

@@ -15,7 +15,7 @@ public record HoldDecision(boolean released, long queueOffset, long position, lo
     return new HoldDecision(false, -1, -1, nowMs);
   }
 
-  /** Converts a decision that is restored from another store. */
+  /** Converts the status of a decided hold that is copied from another store. */
   public static HoldDecision of(HoldStatus status) {
     return new HoldDecision(
         status.state() == HoldStatus.State.RELEASED,

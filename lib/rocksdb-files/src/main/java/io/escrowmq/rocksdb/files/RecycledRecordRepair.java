@@ -115,8 +115,8 @@ public final class RecycledRecordRepair {
   }
 
   /**
-   * Returns the start of the first recyclable record in the block, or -1. Other damage ends the
-   * search of a block.
+   * Returns the start of the first recyclable record in the block, or -1. The search stops at a
+   * record that is damaged in another way.
    */
   private static int firstRecycledRecord(ByteBuffer block) {
     int at = 0;

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Encodes the keys of holds and table rows so that unsigned byte order is the desired order. The
- * keys are persisted and must never change. Stateless.
+ * Encodes the keys of holds and table rows so that RocksDB's unsigned byte order sorts them by
+ * their fields, in order. The keys are persisted and must never change. Stateless.
  */
 public final class RowKeys {
 

@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Starts a retention run between the periodic ones when a store has outgrown its size limit by a
- * sixteenth. If a run deletes nothing, the next one waits for the same growth again. One thread at
- * a time.
+ * sixteenth. If a run does not shrink the store, the next run waits until the store has grown by
+ * that amount again. One thread at a time.
  */
 public final class SizeRetentionTrigger implements BackgroundScheduler.PeriodicTask {
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Stores table rows in their own column family. The key is {@link RowKeys#row}; the value is an
- * int64 version followed by the row's value. As thread-safe as the family.
+ * int64 version followed by the row's value. Thread-safe.
  */
 public record StoredTables<F extends Enum<F>>(ColumnFamilyHandles<F> database, F rows)
     implements Tables {

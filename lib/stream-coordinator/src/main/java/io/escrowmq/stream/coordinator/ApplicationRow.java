@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The stored definition of a stream application, of which each of its brokers has a copy.
+ * The stored definition of a stream application. Each broker that the application uses has a copy.
  *
  * @param plan the plan of the instance that started last
- * @param retired the steps of earlier plans whose state still exists
+ * @param retired the steps that only earlier plans had, and whose state is still stored
  * @param formerInputs the topics that earlier plans read, from which state may have been derived
  * @param resetting true once a reset has begun
  */
@@ -142,7 +142,8 @@ public record ApplicationRow(
   }
 
   /**
-   * Returns the tasks of a broker, sorted.
+   * Returns the application's tasks on a broker, sorted: one per input queue, and one per key
+   * partition that the broker hosts.
    *
    * @param queues returns a topic's number of queues on that broker, or 0 if the topic does not
    *     exist

@@ -14,8 +14,8 @@ import java.util.List;
 public record Commit(
     String application, String id, List<Task> tasks, List<Output> outputs, List<Letter> letters) {
   /**
-   * The number of changes that each task adds to a commit: one precondition and one write for the
-   * task's row.
+   * The number of changes that each task adds to a commit besides its state changes: one
+   * precondition and one write for the task's row.
    */
   public static final int CHANGES_PER_TASK = 2;
 
@@ -62,8 +62,8 @@ public record Commit(
   /**
    * A change of one state row.
    *
-   * @param bytesBefore the length of the previous value, or {@link #ABSENT}, which lets the broker
-   *     track the state size without reading every row that is written
+   * @param bytesBefore the length of the previous value, or {@link #ABSENT} for a new row. With
+   *     this length, the broker can track the state size without reading every row that is written
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Change(byte[] key, boolean deletes, byte[] value, int bytesBefore) {
@@ -82,8 +82,9 @@ public record Commit(
   /**
    * An output message.
    *
-   * @param name a topic, or a repartition step
-   * @param queue the partition; for a topic any number, where equal numbers select the same queue
+   * @param name the target topic or, if {@code handedOver} is true, the name of a repartition step
+   * @param queue for a repartition step, the partition; for a topic, any number, which the broker
+   *     maps to a queue so that equal numbers select the same queue
    * @param key the ordering key, or empty for none
    * @param timeMs the event time, which becomes the message's born time
    * @param properties the tag, keys and user properties in their stored text form; empty for none
@@ -122,8 +123,8 @@ public record Commit(
    *
    * @param source the task that read the message that caused the failure
    * @param offset the offset of that message
-   * @param route empty for a copy; otherwise the route from which the event recovers its step and
-   *     key
+   * @param route empty for a copy; otherwise the event's step and key in encoded form, so that a
+   *     resent dead letter returns to that step
    * @param body the event's value; empty for a copy
    */
   @SuppressWarnings("ArrayRecordComponent")

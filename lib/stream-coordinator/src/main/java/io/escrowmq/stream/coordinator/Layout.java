@@ -11,8 +11,8 @@ import java.util.List;
  * @param id 8 hexadecimal digits that distinguish the application from an earlier application of
  *     the same name that was reset
  * @param homes the names of the brokers, to which partitions are assigned round-robin
- * @param complete true once all those brokers have stored the layout; a broker that lacks it
- *     afterwards has lost data
+ * @param complete true once all those brokers have stored the layout; a broker that lacks the
+ *     layout afterwards has lost data
  */
 public record Layout(String id, List<String> homes, int partitions, boolean complete) {
   /** The partition count of every application that this release starts. */

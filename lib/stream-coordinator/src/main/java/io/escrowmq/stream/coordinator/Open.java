@@ -20,7 +20,8 @@ public record Open(String application, Optional<Definition> definition) {
    *
    * @param startsMs by topic, the store time from which an input is read if it is new to the
    *     application; without an entry, it is read from its oldest message
-   * @param deletesRemovedState whether the broker deletes the stores that only earlier plans have
+   * @param deletesRemovedState whether the broker deletes the state stores of steps that this plan
+   *     no longer has
    */
   public record Definition(
       Layout layout, Plan plan, Map<String, Long> startsMs, boolean deletesRemovedState) {
@@ -45,7 +46,7 @@ public record Open(String application, Optional<Definition> definition) {
   }
 
   /**
-   * The steps for which an application may have state.
+   * The steps (named operators) for which an application may have stored state.
    *
    * @param current the steps of the plan that started last
    * @param retired the steps that only earlier plans had
@@ -83,8 +84,8 @@ public record Open(String application, Optional<Definition> definition) {
       int format,
       long nowMs) {
     /**
-     * The format of this release. Format 2 adds properties, frontiers and start times; format 3
-     * adds {@link Definition#OLDEST_LOCAL}.
+     * The request format of this release. Format 2 adds message properties, frontiers (see {@code
+     * ReadEvents.Report}) and start times; format 3 adds {@link Definition#OLDEST_LOCAL}.
      */
     public static final int FORMAT = 3;
 

@@ -9,8 +9,8 @@ import java.util.zip.CRC32;
 /**
  * The summary of a stream topology that brokers store: its topics and its named steps (operators).
  *
- * @param inputs the topics that the topology reads, including its retry topic if it produces dead
- *     letters
+ * @param inputs the topics that the topology reads, including, if the topology produces dead
+ *     letters, the retry topic through which they are resent
  * @param outputs the topics to which it sends
  * @param steps the named steps
  * @param description a human-readable description
@@ -38,7 +38,7 @@ public record Plan(
    *
    * @param meaning the state signature, which describes how the step's state is interpreted and
    *     must never change
-   * @param handsOver whether the step sends events to the partitions of their keys
+   * @param handsOver whether the step repartitions: sends each event to the partition of its key
    */
   public record Step(String name, String meaning, boolean handsOver) {
     void write(ByteWriter out) {

@@ -57,7 +57,7 @@ public record ReadEvents(
    * @param withProperties the topics whose events should include the message's properties
    * @param frontierAgeMs the maximum age of the response's frontier, or {@link #NO_FRONTIER}
    * @param reports the progress that the member's tasks have made without a commit
-   * @param stall the reason why windows or events wait, for operators; otherwise empty
+   * @param stall the reason why a watermark is stalled, for display to operators; otherwise empty
    * @param acceptsGaps whether the client reads {@link Page#gaps}; otherwise a read across a gap is
    *     rejected
    */
@@ -97,9 +97,9 @@ public record ReadEvents(
   }
 
   /**
-   * The frontiers of a task. A frontier is a position in the arrival order (a stamp) before which
-   * the task has committed all its events. The broker keeps the frontiers in memory, and lists them
-   * among the task's watermarks.
+   * The frontiers of a task. A frontier is a point in the order in which brokers stored the input
+   * messages; the task has committed all its events before that point. The broker keeps the
+   * frontiers in memory, and lists them among the task's watermarks.
    *
    * @param frontiers the frontiers by name
    */
@@ -117,8 +117,8 @@ public record ReadEvents(
   /**
    * The progress of the slowest stream application that writes an input topic.
    *
-   * @param application the application that operators should look at; empty while the writers run
-   *     normally
+   * @param application the upstream application that is holding the watermark back, for operators;
+   *     empty while all writers run normally
    * @param watermarkMs the event time before which the reader has received all results
    */
   public record Writer(String topic, String application, long watermarkMs) {
@@ -132,9 +132,9 @@ public record ReadEvents(
   }
 
   /**
-   * A position in a queue.
+   * One queue to fetch from, with the start offset {@code from} and the limits.
    *
-   * @param name a topic, or a repartition step
+   * @param name the input topic or, if {@code handedOver} is true, the name of a repartition step
    * @param committed the task's committed offset, used only for lag and retention
    * @param mostEvents the maximum number of events; 0 requests only the bounds
    * @param mostBytes the maximum size; the first message is returned even if it is larger
@@ -211,8 +211,8 @@ public record ReadEvents(
    * The result for one cursor.
    *
    * @param first the lowest offset that the queue still has
-   * @param end the queue's next offset, read after the tasks' progress, so that everything they had
-   *     committed lies before it
+   * @param end the queue's next offset. The broker reads it after the tasks' progress, so every
+   *     message that those tasks have committed lies below this offset
    * @param events the events at or after the cursor
    * @param gaps the offsets that compaction has removed before and between the events, in order
    */
@@ -246,8 +246,8 @@ public record ReadEvents(
   /**
    * A task's committed offsets and watermarks, with the end offset of its input queue.
    *
-   * @param end the next offset of the queue that the task reads, read after the clock; 0 for a
-   *     partition
+   * @param end the end offset of the task's input queue, sampled after the response's {@code
+   *     nowMs}; 0 for a partition task
    */
   public record Standing(TaskName name, TaskRow.Progress progress, long end) {}
 
@@ -255,8 +255,8 @@ public record ReadEvents(
    * The response.
    *
    * @param nowMs the broker's clock, read after the events and before the tasks
-   * @param servingSinceMs the time before which no client could send, so that earlier time does not
-   *     count as idle
+   * @param servingSinceMs when the broker began to accept sends; an input does not count as idle
+   *     before that time
    * @param pages one page per cursor
    * @param frontierMs every message with an earlier store time lies before the end offsets of this
    *     response
@@ -274,7 +274,7 @@ public record ReadEvents(
       List<Writer> writers,
       int frontierSequence) {
 
-    /** Creates a response whose frontier is the clock, and that has no writers. */
+    /** Creates a response whose {@code frontierMs} is {@code nowMs}, and that has no writers. */
     public Answer(
         long nowMs, long servingSinceMs, long revision, List<Page> pages, List<Standing> tasks) {
       this(nowMs, servingSinceMs, revision, pages, tasks, nowMs, List.of(), 0);

@@ -10,7 +10,8 @@ import java.util.Map;
  * partition.
  *
  * @param id the id of the {@link Layout}
- * @param owned the partitions as their owner last committed them; empty for a read-only query
+ * @param owned the epoch and last commit number of each partition that the requester owns, for
+ *     fencing; empty for a read-only query
  */
 public record ReadState(String application, String id, List<Take.Held> owned, List<Range> ranges) {
   /** The maximum number of ranges in a request. */
@@ -101,8 +102,8 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
   }
 
   /**
-   * Whether no other instance has written the partitions, and the broker has everything that their
-   * owner has committed.
+   * Whether the requester still owns its partitions (same epoch), and the broker has all the
+   * requester's commits.
    *
    * @param stored the rows of the partitions' tasks, read after the state
    */

@@ -23,8 +23,8 @@ public final class StoreDeletion {
   private StoreDeletion() {}
 
   /**
-   * Returns the step marked for deletion. A repartition step or an input table is returned
-   * unchanged, because tasks keep their positions in its queues.
+   * Returns the step marked for deletion. A step that repartitions, which includes an input table,
+   * is returned unchanged, because tasks keep their offsets in that step's queues.
    */
   static Plan.Step marked(Plan.Step step) {
     return step.handsOver() ? step : new Plan.Step(step.name(), MARK, false);
@@ -48,8 +48,8 @@ public final class StoreDeletion {
   }
 
   /**
-   * Returns a partition's row after the deletion of some state. The row fences the task's owner,
-   * and has no watermarks of retired steps.
+   * Returns a partition's task row after some of its state was deleted. The row has the next epoch,
+   * which fences the task's owner, and no watermarks of retired steps.
    */
   public static TaskRow afterDeleting(ApplicationRow row, TaskRow task, StateSize deleted) {
     Map<String, Long> watermarks = new HashMap<>(task.progress().watermarks());

@@ -39,7 +39,7 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
    */
   public static final int ROW_KEY_BYTES = 900;
 
-  /** The maximum number of queues of all inputs on one broker. */
+  /** The maximum total number of input queues that one application has on one broker. */
   public static final int SOURCE_TASKS = 1_024;
 
   /** The maximum number of instances of one application. */

@@ -17,7 +17,10 @@ public interface StreamRequests {
   /** Queries or registers an application. */
   CompletionStage<Open.Answer> open(Open request);
 
-  /** Joins, renews the lease or leaves, and returns the member's tasks. */
+  /**
+   * Sends an instance's heartbeat, which joins the application, renews the instance's lease or
+   * leaves. Returns the instance's tasks.
+   */
   CompletionStage<Take.Answer> take(Take request);
 
   /** Reads several queues, and waits while none of them has events. */

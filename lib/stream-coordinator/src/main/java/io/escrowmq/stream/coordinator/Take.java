@@ -54,10 +54,11 @@ public record Take(
    * The response with the member's assigned tasks. The list is empty unless the request was {@link
    * Wish#SHARE}.
    *
-   * @param revision while the broker reports this revision, repeating the request changes nothing
-   * @param replaced whether an instance with a different topology has started since
-   * @param abandoned whether that topology has had no instance for some time, so that this member
-   *     may register its own topology again
+   * @param revision the version of the task assignment; the member need not ask for tasks again
+   *     until the broker reports a different one
+   * @param replaced whether an instance with a different topology has started after this member
+   * @param abandoned whether that other topology has had no instance for ten seconds, so that this
+   *     member may register its own topology again
    */
   public record Answer(long revision, boolean replaced, List<TaskRow> tasks, boolean abandoned) {
     /** Creates a response about a topology that is not abandoned. */

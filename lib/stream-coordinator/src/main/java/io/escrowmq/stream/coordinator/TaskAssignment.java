@@ -12,10 +12,11 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Assigns one broker's tasks to members. The partitions are distributed evenly, as are the queues
- * of each topic. Tasks are never revoked from a live member: the member releases its surplus with
- * its next request, between two batches. The assignment is in memory only; the epoch in a task's
- * row is what fences a former owner. Not thread-safe.
+ * Assigns a stream application's tasks on one broker to its instances (members). The partitions are
+ * distributed evenly, as are the queues of each topic. Tasks are never revoked from a live member:
+ * the member releases the tasks above its share with its next request, between two batches. The
+ * assignment is in memory only; the epoch in a task's row is what fences a former owner. Not
+ * thread-safe.
  */
 public final class TaskAssignment {
   private final NavigableMap<String, Lease> members = new TreeMap<>();
@@ -25,7 +26,10 @@ public final class TaskAssignment {
 
   private record Lease(long untilMs, BooleanSupplier connected) {}
 
-  /** Starts at a revision that no earlier incarnation of the broker has reported. */
+  /**
+   * Creates an empty assignment. {@code firstRevision} must differ from all revisions that the
+   * broker reported before its restart.
+   */
   public TaskAssignment(long firstRevision) {
     revision = firstRevision;
   }

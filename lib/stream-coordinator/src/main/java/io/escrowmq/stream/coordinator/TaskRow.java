@@ -31,8 +31,8 @@ public record TaskRow(
   public static final String SOURCE = "";
 
   /**
-   * The name of a watermark that earlier releases kept in topologies with tables. Like all names in
-   * parentheses, it is not an event-time watermark.
+   * The name of a watermark entry that rows written by earlier releases may contain. Like every
+   * entry whose name is in parentheses, it is not an event-time watermark.
    */
   public static final String ARRIVAL = "(arrival)";
 
@@ -74,9 +74,9 @@ public record TaskRow(
    *     that is not listed
    * @param watermarks the watermarks in milliseconds since the epoch, by step name or {@link
    *     #SOURCE}
-   * @param activeMs the store time of the last event that supplied an event time, or else the
-   *     task's creation time or the store time of the application's first input message, whichever
-   *     is earlier
+   * @param activeMs the store time of the last event that supplied an event time. Before the first
+   *     such event: the earlier of the task's creation time and the store time of the application's
+   *     first input message
    */
   public record Progress(Map<String, Long> positions, Map<String, Long> watermarks, long activeMs) {
     public long position(String input) {
@@ -123,12 +123,16 @@ public record TaskRow(
    * it.
    *
    * @param step the step that failed
-   * @param origin the message that caused the event, the timer, or the gap in a queue
+   * @param origin describes what was being processed: an input message, a timer, or a gap in a
+   *     queue
    * @param atMs when the task was parked, by the clock of the instance
    */
   public record Stop(String step, String origin, String cause, long atMs) {}
 
-  /** Returns the name of a partition's position in a step's repartition queue on a broker. */
+  /**
+   * Returns the key under which {@code Progress.positions} has a partition task's offset in a
+   * step's repartition queue on a broker.
+   */
   public static String input(String step, String broker) {
     return step + "/" + broker;
   }
@@ -145,7 +149,10 @@ public record TaskRow(
         name, 0, 0, progress, new Counts(0, 0, 0), StateSize.NONE, Optional.empty(), "");
   }
 
-  /** Returns the row for a new owner, which fences any further commit of the former owner. */
+  /**
+   * Returns the row for a new owner. The incremented epoch fences further commits of the former
+   * owner.
+   */
   public TaskRow takenOver() {
     return withEpoch(epoch + 1);
   }

@@ -31,8 +31,8 @@ public final class VolatileProgress {
   private record Stall(String reason, long atMs) {}
 
   /**
-   * Called when a plan has been stored or loaded. Discards the reported frontiers, because a new
-   * plan may have inputs that are behind them.
+   * Called when a plan has been stored or loaded. Discards the reported frontiers, because they do
+   * not hold for inputs that a new plan adds.
    */
   public void planChanged(long nowMs) {
     frontiers.clear();

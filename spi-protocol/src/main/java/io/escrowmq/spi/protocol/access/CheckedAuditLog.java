@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Checks one caller's permissions on the audit log. Only operators may read the log, and entries
- * about denied topics and groups are omitted.
+ * about topics and groups that an ACL denies to the caller are omitted.
  */
 record CheckedAuditLog(AuditLog log, PermissionChecker permissionChecker) implements AuditLog {
 

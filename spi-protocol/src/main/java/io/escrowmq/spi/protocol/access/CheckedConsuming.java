@@ -34,7 +34,10 @@ record CheckedConsuming(
     return checked(request, consuming::pullRecordBatches);
   }
 
-  /** Checks the permission again on the response, because the user may lose it during the wait. */
+  /**
+   * Checks the permission before the pull and again on its response, because the user may lose the
+   * permission during a long poll.
+   */
   private CompletionStage<PullAnswer> checked(
       PullRequest request, Function<PullRequest, CompletionStage<PullAnswer>> pull) {
     return PermissionChecker.checkThenCall(

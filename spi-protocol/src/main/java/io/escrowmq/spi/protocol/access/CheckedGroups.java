@@ -11,8 +11,8 @@ record CheckedGroups(GroupServices groups, PermissionChecker permissionChecker)
     implements GroupServices {
 
   /**
-   * Any user may register as a producer, because check-backs are sent only to producers that may
-   * see them.
+   * Checks the consumer groups and subscriptions. Producer groups are not checked, because the
+   * permission is checked when a check-back is sent.
    */
   @Override
   public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {

@@ -50,7 +50,8 @@ record CheckedMessageAdmin(
 
   /**
    * Checks one caller's permissions on dead letters. A caller that may update a group may resend
-   * the group's dead letters, unless an entry denies reading them or sending to their topics.
+   * the group's dead letters, unless an ACL entry denies reading them or sending to their original
+   * topics.
    */
   private record CheckedDeadLetters(
       OffsetServices offsets, DeadLetterDesk admin, PermissionChecker permissionChecker)

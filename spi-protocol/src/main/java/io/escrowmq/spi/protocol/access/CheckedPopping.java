@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
     implements PopServices, PopLeases {
 
-  /** Checks the permission again on the response, because the user may lose it during the wait. */
+  /**
+   * Checks the permission before the pop and again on its response, because the user may lose the
+   * permission during a long poll.
+   */
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return PermissionChecker.checkThenCall(
@@ -30,8 +33,8 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
   }
 
   /**
-   * Returns the messages to the other members immediately. If that fails, the messages are
-   * redelivered when the lease expires.
+   * Ends the lease of messages that the caller may no longer receive, so that other members get
+   * them immediately. If that fails, the messages are redelivered when the lease expires.
    */
   private void giveBack(PopRequest request, PopAnswer refused) {
     try (refused) {

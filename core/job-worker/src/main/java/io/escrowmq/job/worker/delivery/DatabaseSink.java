@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes messages as rows of a database table, exactly once: the rows and the messages' ids in
- * {@code escrow_inbox} are one transaction.
+ * Writes messages as rows of a database table, exactly once: one transaction writes the rows and
+ * records the messages' ids in {@code escrow_inbox}.
  */
 public final class DatabaseSink implements DeliverySink {
   private static final Logger log = LoggerFactory.getLogger(DatabaseSink.class);
@@ -76,7 +76,8 @@ public final class DatabaseSink implements DeliverySink {
   }
 
   /**
-   * Checks that the database has the inbox and a fitting table. Changes nothing.
+   * Checks that the database has the table {@code escrow_inbox}, and a target table that fits the
+   * script's columns. Changes nothing.
    *
    * @throws IllegalArgumentException with the cause and the remedy
    */
@@ -177,8 +178,8 @@ public final class DatabaseSink implements DeliverySink {
   }
 
   /**
-   * Deletes some of this group's old rows, and returns whether more remain. {@link Inbox#clean}
-   * would also delete the rows of other applications.
+   * Deletes a page of this consumer group's old inbox rows, and returns whether more may remain.
+   * {@link Inbox#clean} is not used, because it would also delete the rows of other applications.
    */
   boolean cleanInbox(Instant before) {
     String oldRows = " from escrow_inbox where consumer_group = ? and processed_at_ms <= ?";

@@ -20,8 +20,8 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
   }
 
   /**
-   * Returns the key by which repeated deliveries of a message are detected. The keys are stored, so
-   * their format must not change.
+   * Returns the key by which repeated deliveries of a message are detected. The keys are stored in
+   * inbox tables, so their format must not change.
    */
   String deduplicationKey(Received message) {
     return delivery.epoch() == 0 ? message.id() : delivery.epoch() + ":" + message.id();

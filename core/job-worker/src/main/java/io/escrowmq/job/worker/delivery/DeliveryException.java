@@ -3,8 +3,9 @@ package io.escrowmq.job.worker.delivery;
 import java.time.Duration;
 
 /**
- * A failed delivery: either the rejection of a message, which follows {@code on-error}, or an
- * outage, which is retried.
+ * A failed delivery: either the destination rejected the message, and the script's {@code on-error}
+ * option decides what happens, or the destination is unusable (an outage), and the delivery is
+ * retried.
  */
 final class DeliveryException extends RuntimeException {
   private static final long serialVersionUID = 1L;

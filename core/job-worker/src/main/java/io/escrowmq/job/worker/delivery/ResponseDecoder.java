@@ -23,7 +23,8 @@ final class ResponseDecoder {
   /**
    * Returns the body without its content encoding, and in UTF-8 if the response declares a charset.
    *
-   * @throws DeliveryException a rejection, if the body is too large or differs from its headers
+   * @throws DeliveryException a rejection, if the body exceeds 1 MiB, or cannot be decoded with the
+   *     declared encoding or charset
    */
   static byte[] decode(HttpHeaders headers, byte[] body) {
     byte[] plain =

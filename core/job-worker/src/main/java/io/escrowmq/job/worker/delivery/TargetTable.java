@@ -27,7 +27,7 @@ import org.jdbi.v3.core.statement.PreparedBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database table that can store the rows of a delivered table.
+ * The database table into which the rows of an SQL job's table are delivered.
  *
  * @param columns the database's columns, in the order of the script's columns
  */
@@ -69,7 +69,8 @@ record TargetTable(String statement, List<TargetColumn> columns) {
    * Reads the table's definition from the database.
    *
    * @param name a plain identifier from the destinations file, optionally with a schema
-   * @throws DeliveryException if the table does not fit
+   * @throws DeliveryException if the table lacks a column or the unique key, or would round
+   *     decimals, or if an updating query has no primary key
    */
   static TargetTable resolve(Handle handle, DatabaseProduct product, String name, SqlOutput output)
       throws SQLException {

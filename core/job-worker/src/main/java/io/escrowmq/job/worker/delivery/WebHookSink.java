@@ -33,8 +33,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Posts each message with the signature of Standard Webhooks 1.0. For an HTTP function, also sends
- * the response's body to a topic.
+ * Posts each message with the signature of Standard Webhooks 1.0. If the table has the option
+ * {@code answers} (an HTTP function), also sends the response's body to that topic.
  */
 final class WebHookSink implements DeliverySink {
   private static final int MAX_QUOTED_BYTES = 200;
@@ -177,7 +177,8 @@ final class WebHookSink implements DeliverySink {
   }
 
   /**
-   * Parses the seconds or the date of RFC 9110, section 10.2.3. Any other text requests no pause.
+   * Parses a {@code Retry-After} header, which has seconds or a date (RFC 9110, section 10.2.3).
+   * Returns at most one hour, and zero for an invalid header.
    */
   static Duration retryAfter(String header, Instant now) {
     try {

@@ -54,8 +54,8 @@ final class TrialSession {
    */
   boolean add(List<SampledMessage> more) {
     for (SampledMessage it : more) {
-      // One message above the limit is allowed. The first sample includes that extra message only
-      // to show that the topic has older messages.
+      // Allow one message above the limit. The server sends one more than the trial uses, so that
+      // start() can tell whether the topic has older messages.
       if (++messages > MAX_MESSAGES + 1) {
         return false;
       }
@@ -151,7 +151,8 @@ final class TrialSession {
   }
 
   /**
-   * Returns the members of a JSON object as they are written, so that numbers keep their digits.
+   * Returns the members of a JSON object as text. Numbers are not parsed, so that they keep their
+   * exact digits.
    */
   private static Map<String, @Nullable String> cells(String json) {
     Map<String, @Nullable String> cells = new LinkedHashMap<>();
