@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory {
 
-  /** The file in which the SQL worker records the jobs that it is computing for. */
+  /**
+   * The file in which the SQL worker records which jobs are computing at the moment, so that the
+   * server can attribute a crash or a hang to a job.
+   */
   public static final String JOB_TIME_SLICES = "job-time-slices";
 
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);

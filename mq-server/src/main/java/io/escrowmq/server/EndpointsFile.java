@@ -64,7 +64,7 @@ final class EndpointsFile {
 
   /**
    * Returns the process id in the directory's endpoints file, if that process is alive and is not
-   * this one.
+   * the current process.
    */
   static OptionalLong owner(Path directory) {
     Path file = directory.resolve(NAME);

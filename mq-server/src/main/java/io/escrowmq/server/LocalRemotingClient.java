@@ -20,7 +20,7 @@ final class LocalRemotingClient implements AutoCloseable {
 
   private static final int HEADER_LENGTH_MASK = 0xFF_FFFF;
 
-  /** The bit of a header's flag that marks a response. */
+  /** The bit in the header field {@code flag} that marks a response. */
   private static final int RESPONSE = 1;
 
   private final JsonMapper json = new JsonMapper();

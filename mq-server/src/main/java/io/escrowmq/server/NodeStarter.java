@@ -37,9 +37,9 @@ final class NodeStarter
   private static final Logger log = LoggerFactory.getLogger(NodeStarter.class);
 
   /**
-   * How often the advertised host name is looked up, once per second, before the start continues
-   * anyway. The JVM caches a failed lookup for ten seconds, so only a few of these lookups reach
-   * DNS.
+   * The maximum number of attempts, one per second, to resolve the advertised host name before
+   * startup continues anyway. The JVM caches a failed lookup for ten seconds, so only a few of
+   * these lookups reach DNS.
    */
   private static final int MAX_NAME_LOOKUPS = 30;
 
@@ -104,7 +104,10 @@ final class NodeStarter
     }
   }
 
-  /** Watches a standalone node, and replaces it when its state must be reloaded. */
+  /**
+   * Returns a reloader that replaces the standalone node with a new one whenever the node must
+   * reload its state from the store.
+   */
   NodeReloader watch(EscrowNode started) {
     return NodeReloader.watch(
         started, settings -> EscrowNode.start(settings, nodeEnvironment.withSpans(spans)));

@@ -28,7 +28,7 @@ final class RaftWarningFilter extends TurboFilter
   private static final String LIBRARY = "com.alipay.";
   private static final long REPEAT_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** The maximum number of kinds of warnings that are tracked. The library has a few hundred. */
+  /** The maximum number of message formats that are tracked. The library has a few hundred. */
   private static final int MAX_KINDS = 500;
 
   /**
@@ -51,7 +51,7 @@ final class RaftWarningFilter extends TurboFilter
 
   private final TimeSource clock;
 
-  /** The time at which each kind of warning was last logged, oldest first. */
+  /** The time at which each message format was last logged, oldest first. */
   private final Map<String, Long> lastLoggedNanos = new LinkedHashMap<>();
 
   RaftWarningFilter(TimeSource clock) {

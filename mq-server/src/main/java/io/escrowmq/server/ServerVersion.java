@@ -5,7 +5,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.stereotype.Component;
 
-/** The version of this build; {@code development} when it runs from classes. */
+/**
+ * The version of this build; {@code development} if there is no build information, as when the
+ * server runs from class files.
+ */
 @Component
 public record ServerVersion(ObjectProvider<BuildProperties> build) {
 

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends the typical requests of applications to a server once. A JVM that is recording its class
- * cache (JEP 483) then includes the code paths of the first messages, not only those of startup.
- * The messages remain in the store, so the store must be a throwaway one.
+ * Sends the typical requests of applications to a server once. If the JVM is recording its class
+ * cache (JEP 483), the cache then also has the classes that handle messages, not only those of
+ * startup. The messages remain in the store, so the store must be a throwaway one.
  */
 public final class WarmUp {
 

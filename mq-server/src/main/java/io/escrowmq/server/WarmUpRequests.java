@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends typical requests to this server before it reports that it is ready. The first responses
- * load the classes that all responses need, which takes seconds on a busy machine.
+ * Sends typical requests to this server before it reports that it is ready. Handling the first
+ * request loads many classes, which takes seconds on a busy machine and would otherwise delay the
+ * first client.
  */
 final class WarmUpRequests {
 
@@ -27,7 +28,7 @@ final class WarmUpRequests {
   /** RocketMQ's GET_ROUTEINFO_BY_TOPIC, the first request of every client. */
   static final int GET_ROUTE_INFO = 105;
 
-  /** The topic of the route request: the template for new topics. */
+  /** The topic named in the route request: RocketMQ's template for automatically created topics. */
   static final String TEMPLATE_TOPIC = "TBW102";
 
   private WarmUpRequests() {}

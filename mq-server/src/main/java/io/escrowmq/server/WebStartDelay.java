@@ -22,7 +22,10 @@ final class WebStartDelay {
 
   private WebStartDelay() {}
 
-  /** Waits for a limited time until every shard has a broker, on this server or another. */
+  /**
+   * Waits up to five seconds until {@code served} reports that every shard has a broker. Returns at
+   * once if there are more than two processors.
+   */
   static void await(int processors, BooleanSupplier served) {
     await(
         processors,

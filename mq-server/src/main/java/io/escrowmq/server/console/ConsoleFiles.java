@@ -14,9 +14,9 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * All files of the console, held in memory (a few hundred kilobytes). Only the files listed here
- * can be requested. The index page refers to the other files under a folder that is named after a
- * hash of their content, so that browsers can cache them indefinitely.
+ * All files of the console, held in memory (a few hundred kilobytes). Only the files in {@code
+ * files} can be requested. The index page refers to the other files under a folder that is named
+ * after a hash of their content, so that browsers can cache them indefinitely.
  */
 record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
 

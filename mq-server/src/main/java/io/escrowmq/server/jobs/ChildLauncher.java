@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Starts the two child JVMs for SQL jobs: the worker, which runs jobs, and the planner, which
- * compiles and tries scripts.
+ * compiles scripts and runs them on sample messages.
  */
 record ChildLauncher(JobSettings settings) {
   /**

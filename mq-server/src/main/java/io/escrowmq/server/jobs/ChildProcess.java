@@ -49,7 +49,8 @@ final class ChildProcess implements AutoCloseable {
   /**
    * Starts the process.
    *
-   * @param lines receives each line of the output, and then an empty line at its end
+   * @param lines receives each JSON line of the process's standard output, and an empty string when
+   *     the output ends; other lines are logged
    */
   ChildProcess(String role, List<String> command, Consumer<String> lines) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);

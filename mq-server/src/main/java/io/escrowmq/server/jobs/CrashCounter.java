@@ -16,8 +16,9 @@ final class CrashCounter {
   private record WorkerCrash(Set<String> suspects, long atMs) {}
 
   /**
-   * Records a crash of the worker, and returns the job to stop, if any. A job is stopped if it was
-   * the only suspect in this crash, and a suspect in {@link #MAX_CRASHES} crashes within an hour.
+   * Records a crash of the worker, and returns the job to stop, if any. A job is stopped if it is
+   * the only suspect in this crash and has been a suspect in {@link #MAX_CRASHES} crashes within an
+   * hour.
    *
    * @param suspects the jobs that may have caused the crash
    */

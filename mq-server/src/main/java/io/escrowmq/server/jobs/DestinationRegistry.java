@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The destinations (web hooks and databases) to which SQL jobs may deliver results, and the check
- * of which user may use each. The destinations are reloaded from the file {@code
- * escrowmq.jobs.destinations-file}. If the file becomes invalid, its last valid content stays in
- * force. Thread-safe.
+ * Holds the destinations (web hooks and databases) to which SQL jobs may deliver results, and
+ * checks whether a job's owner may use a destination. The destinations are reloaded from the file
+ * {@code escrowmq.jobs.destinations-file}. If the file becomes invalid, its last valid content
+ * stays in force. Thread-safe.
  */
 public final class DestinationRegistry {
   private static final Logger log = LoggerFactory.getLogger(DestinationRegistry.class);
@@ -68,8 +68,8 @@ public final class DestinationRegistry {
   }
 
   /**
-   * Returns the destinations of the job's delivered tables, by table name. Omits the deliveries
-   * that the job's owner may not make.
+   * Returns the destination of each result table that the job delivers, by table name. Omits the
+   * deliveries for which {@code refusal} returns a cause.
    */
   public synchronized Map<String, JobDestination> allowedFor(StoredJob job) {
     Map<String, JobDestination> allowed = new HashMap<>();

@@ -67,7 +67,7 @@ public final class JobSupervisor implements SmartLifecycle {
     return destinations;
   }
 
-  /** Returns how often the worker process has exited unexpectedly. */
+  /** Returns how many times the worker process has exited unexpectedly. */
   public long workerExits() {
     return workers.exits();
   }
@@ -86,7 +86,7 @@ public final class JobSupervisor implements SmartLifecycle {
         && CompletableFuture.supplyAsync(() -> workers.mayRun(job), running).join();
   }
 
-  /** Returns the status of a job of one of this server's brokers. */
+  /** Returns the job's status on the named broker, which must run on this server. */
   public JobStatus status(String broker, StoredJob job) {
     BrokerServices unchecked =
         brokers().stream()
@@ -103,7 +103,10 @@ public final class JobSupervisor implements SmartLifecycle {
             workers.error());
   }
 
-  /** Returns the status of each job that the user of these broker services may see. */
+  /**
+   * Returns the status of each job on the broker that the caller may see; {@code broker} applies
+   * the caller's permissions.
+   */
   public List<JobStatus> statuses(BrokerServices broker) {
     return broker.operations().jobs().list().stream()
         .map(job -> status(broker.identity().name(), job))

@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, one at a time, to the planner: the child process that compiles and tries SQL
- * scripts. The process starts on demand, is killed if a request takes too long, and ends when it
- * has been idle. Thread-safe.
+ * Sends requests, one at a time, to the planner: the child process that compiles SQL scripts and
+ * runs them on sample messages. The process starts on demand, and is killed if a request takes too
+ * long or after ten idle minutes. Thread-safe.
  */
 public final class PlannerClient implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);

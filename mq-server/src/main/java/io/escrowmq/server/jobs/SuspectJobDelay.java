@@ -20,14 +20,17 @@ final class SuspectJobDelay {
   private long crashMs;
   private long othersStartedMs;
 
-  /** Starts to delay a job if it is the only one that may have caused the crash. */
+  /** Records a crash of the worker. A job is delayed only if it is the sole suspect. */
   void onCrash(Set<String> suspects, long nowMs) {
     suspect = suspects.size() == 1 ? suspects.iterator().next() : "";
     crashMs = nowMs;
     othersStartedMs = nowMs;
   }
 
-  /** Returns the job that must not be assigned yet. */
+  /**
+   * Returns the suspect job while it must not be assigned: until all other jobs have run for {@code
+   * CATCH_UP_TIME}, or {@code MAX_DELAY} has passed.
+   */
   Optional<String> delayedJob(List<String> jobs, Predicate<String> hasStarted, long nowMs) {
     if (jobs.stream().anyMatch(job -> !job.equals(suspect) && !hasStarted.test(job))) {
       othersStartedMs = nowMs;

@@ -26,7 +26,7 @@ public record TopicQueues(BrokerServices broker, String topic) {
         .offsetAt(queue, timeMs > 0 ? timeMs : OffsetServices.OLDEST_LOCAL, false);
   }
 
-  /** Returns the number of messages that were stored since a time. */
+  /** Returns the number of messages that were stored in the topic's queues since {@code timeMs}. */
   public long messagesSince(long timeMs) {
     return list().stream()
         .mapToLong(

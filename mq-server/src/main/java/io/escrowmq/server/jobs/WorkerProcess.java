@@ -25,8 +25,8 @@ final class WorkerProcess implements AutoCloseable {
   private static final Duration MIN_SILENCE_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. Such an exit does not count as a
-   * crash of any job.
+   * The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. These signals come from outside
+   * the worker, so no job is blamed for the exit.
    */
   private static final Set<Integer> SIGNALLED_STATUSES = Set.of(129, 130, 137, 143);
 
@@ -72,7 +72,10 @@ final class WorkerProcess implements AutoCloseable {
     return report;
   }
 
-  /** Whether the worker has an instance of the job, or could still start one. */
+  /**
+   * Whether the worker has an instance of the job, or might have: until the worker reports on the
+   * latest assignment, its set of jobs is unknown.
+   */
   boolean mayRun(String job) {
     WorkerReport last = report;
     return last.assignmentNumber() < assignment.number() || last.jobs().containsKey(job);

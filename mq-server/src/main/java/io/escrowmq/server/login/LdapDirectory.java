@@ -33,8 +33,8 @@ import org.springframework.security.ldap.authentication.BindAuthenticator;
 import org.springframework.security.ldap.search.FilterBasedLdapUserSearch;
 
 /**
- * Checks a password at the directory: finds the person's entry, binds as that entry, and reads the
- * entry's name and groups. Every operation has its own connection. Thread-safe.
+ * Checks a password against the LDAP directory: finds the person's entry, binds as that entry, and
+ * reads the entry's name and groups. Every operation has its own connection. Thread-safe.
  */
 final class LdapDirectory {
 
@@ -80,7 +80,8 @@ final class LdapDirectory {
     authenticator.setUserSearch(people);
     authenticator.setUserAttributes(attributes);
     this.searches = new LdapTemplate(connections);
-    // Active Directory adds referrals to a search at the root of a domain.
+    // Active Directory adds referrals to a search at the root of a domain. They are not followed,
+    // and must not fail the search.
     searches.setIgnorePartialResultException(true);
   }
 
@@ -184,7 +185,7 @@ final class LdapDirectory {
     try {
       return new LdapName(group);
     } catch (InvalidNameException _) {
-      return group; // equals no configured group, which all are valid names
+      return group; // matches no configured group, because those are all valid DNs
     }
   }
 

@@ -24,7 +24,10 @@ public final class LdapSocketFactory extends SSLSocketFactory {
     this.timeoutMs = timeoutMs;
   }
 
-  /** Returns the factory of the current {@link #call}; for JNDI. */
+  /**
+   * Returns the factory whose {@link #call} is running on this thread. JNDI calls this method by
+   * reflection.
+   */
   public static SocketFactory getDefault() {
     return CURRENT.get();
   }

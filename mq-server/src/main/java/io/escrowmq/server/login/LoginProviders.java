@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The directory and the OpenID provider of the settings. Neither is contacted before the first
- * log-in, so the server starts while they are down. Thread-safe.
+ * Holds the log-in by LDAP and the log-in by OpenID Connect, if they are configured. Neither
+ * provider is contacted before the first log-in, so the server can start while a provider is down.
+ * Thread-safe.
  */
 @Component
 public final class LoginProviders {

@@ -66,9 +66,10 @@ public final class OidcLogin {
    * Starts an authorization code flow. Fetches the provider's discovery document first, so that the
    * browser is not redirected to a provider that is down.
    *
-   * @param redirectUri where the provider sends the code; the provider checks that it is registered
-   * @param reauthenticate whether the provider must ask for credentials despite a session of its
-   *     own
+   * @param redirectUri the URL to which the provider sends the code; must be registered with the
+   *     provider
+   * @param reauthenticate whether the provider must ask for credentials even if the person is still
+   *     logged in there
    * @throws ApiException if the provider fails (503)
    */
   public StartedFlow start(String redirectUri, boolean reauthenticate) {

@@ -178,7 +178,7 @@ final class OidcProvider {
     try {
       return new Resource(read(url), "application/json");
     } catch (RestClientException e) {
-      if (discovery != null) { // the key source hides the failure while it has older keys
+      if (discovery != null) { // record here: with cached keys, the key source does not throw
         monitor.record("The keys at " + url + " cannot be read", e);
       }
       throw new IOException(e);

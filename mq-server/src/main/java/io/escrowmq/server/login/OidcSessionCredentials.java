@@ -13,9 +13,9 @@ import org.springframework.security.oauth2.core.OAuth2RefreshToken;
 import org.springframework.security.oauth2.core.endpoint.OAuth2AccessTokenResponse;
 
 /**
- * The tokens of a session. The access token is refreshed after the recheck interval and when it
- * expires, so that changed groups and disabled accounts take effect. While the provider is down,
- * the session lasts until the access token expires. Not thread-safe.
+ * The OpenID Connect tokens of a login session. The access token is refreshed after the recheck
+ * interval and when it expires, so that changed groups and disabled accounts take effect. While the
+ * provider is down, the session lasts until the access token expires. Not thread-safe.
  */
 final class OidcSessionCredentials implements SessionCredentials {
 

@@ -29,8 +29,9 @@ import org.springframework.security.oauth2.jwt.JwtTimestampValidator;
 import org.springframework.security.oauth2.jwt.JwtTypeValidator;
 
 /**
- * Validates the provider's tokens. A person's name and groups always come from the access token, so
- * they are the same in the console, in the REST API and on every server. Thread-safe.
+ * Validates the provider's tokens. A person's name and groups always come from the access token,
+ * never from the ID token, so they are the same in the console, in the REST API and on every
+ * server. Thread-safe.
  */
 record OidcTokenValidator(
     OidcSettings settings, OidcProvider provider, ProviderMonitor monitor, TimeSource time) {

@@ -26,7 +26,8 @@ record RoleMapper(String prefix, RoleGroups roles, Function<String, Object> comp
    * Returns the person's principal.
    *
    * @param source where the groups were read, for the error message
-   * @throws ApiException with status 403 if the name is unusable or no group has a role
+   * @throws ApiException with status 403 if the name is unusable or none of the person's groups has
+   *     a role
    */
   Principal principal(String account, Collection<String> groups, String source) {
     String name = ExternalNames.of(account).orElseThrow(() -> unusableName("is not usable"));

@@ -39,7 +39,7 @@ final class ConsumerMetrics {
     for (String group : GroupLags.names(broker)) {
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
-        // Every broker knows the same clients, so the counts are not added up.
+        // Every broker of this server sees the same clients, so take the maximum, not the sum.
         gauges.max("escrowmq_consumer_shared_client_ids", Labels.of(GROUP, group), shared);
       }
     }

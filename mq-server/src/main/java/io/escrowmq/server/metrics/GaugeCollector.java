@@ -37,7 +37,7 @@ final class GaugeCollector {
     series(name).merge(labels, value, Math::max);
   }
 
-  /** Records a value without labels, for the whole server. */
+  /** Records a server-wide value, without labels. Of several values, the largest is kept. */
   void max(String name, long value) {
     max(name, Labels.EMPTY, value);
   }

@@ -7,8 +7,8 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /**
- * The states of SQL jobs. Their throughput and lag are in the metrics of stream applications and
- * consumer groups.
+ * Collects the health and the delivery counts of SQL jobs. A job's throughput and lag are in the
+ * metrics of stream applications and consumer groups.
  */
 final class JobMetrics {
   private JobMetrics() {}

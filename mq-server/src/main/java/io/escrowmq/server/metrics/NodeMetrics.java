@@ -94,7 +94,10 @@ final class NodeMetrics implements MultiCollector {
     return snapshots.build();
   }
 
-  /** Returns the per-group metrics of this server's brokers; none while a store is unavailable. */
+  /**
+   * Returns the metrics of the groups, stream applications, SQL jobs and quotas on this server's
+   * brokers; none while a store is unavailable.
+   */
   private GaugeCollector groups(RunningServer node) {
     GaugeCollector gauges = new GaugeCollector();
     gauges.max(

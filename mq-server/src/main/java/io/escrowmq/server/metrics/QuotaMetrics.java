@@ -5,7 +5,10 @@ import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaUsage;
 import io.prometheus.metrics.model.snapshots.Labels;
 
-/** Collects the limits of the recently active users and topics, and their use, for each broker. */
+/**
+ * Collects the limit and the current use of each quota on each broker, for the users and topics
+ * that were recently active.
+ */
 final class QuotaMetrics {
 
   private QuotaMetrics() {}

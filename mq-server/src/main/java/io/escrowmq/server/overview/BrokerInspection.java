@@ -55,7 +55,8 @@ public final class BrokerInspection {
   /**
    * Inspects the broker. Blocks.
    *
-   * @param name the broker's name, if the suggested commands must name a broker
+   * @param name the broker's name, to add as {@code --broker} to the commands in the findings;
+   *     empty to omit that option
    */
   public static Overview of(
       BrokerServices broker,
@@ -100,8 +101,8 @@ public final class BrokerInspection {
   }
 
   /**
-   * Returns an overview that also has the findings about SQL jobs, whose status the broker does not
-   * know.
+   * Returns a copy of the overview with the findings about SQL jobs added. Only the supervisor
+   * knows the jobs' status, not the broker.
    */
   public static Overview withJobs(
       Overview overview, BrokerServices broker, JobSupervisor jobs, long nowMs) {
@@ -295,8 +296,8 @@ public final class BrokerInspection {
 
   /**
    * Reports the problems of consumer groups, and returns the number of groups that lag. The lag of
-   * a stream application's group is skipped, because {@link StreamProblem} reports it with other
-   * remedies.
+   * a stream application's group is skipped, because {@link StreamProblem} reports that lag, with
+   * remedies that suit stream applications.
    */
   private long groups(Set<String> streamGroups) {
     GroupLags lags = GroupLags.ofAll(broker);
@@ -457,7 +458,7 @@ public final class BrokerInspection {
         new Finding(code, code.severity(), count, subject, since, text, link.page(), command));
   }
 
-  /** Returns the items with the highest counts, as many as are reported for one code. */
+  /** Returns the {@code MAX_FINDINGS_PER_CODE} items with the highest counts, highest first. */
   static <T> Stream<T> worst(Stream<T> items, ToLongFunction<T> count) {
     return items.sorted(Comparator.comparingLong(count).reversed()).limit(MAX_FINDINGS_PER_CODE);
   }

@@ -40,8 +40,8 @@ record DetailsLink(String page, String command) {
   }
 
   /**
-   * Returns the command with {@code --broker}, unless the command queries all brokers or finds the
-   * broker itself.
+   * Returns the command with {@code --broker NAME} appended, unless the command queries all brokers
+   * or finds the broker itself.
    */
   String commandFor(String broker) {
     return command.matches("(?s)(doctor|device|link|streams|user keys)\\b.*")

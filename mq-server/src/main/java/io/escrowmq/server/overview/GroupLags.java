@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes the lag of a broker's consumer groups. A group is identified by its retry topic, which
- * the broker creates when the group's first consumer connects. Not thread-safe.
+ * Computes the lag of a broker's consumer groups. Groups are discovered through their retry topics,
+ * because the broker creates a group's retry topic when the first consumer connects. Not
+ * thread-safe.
  */
 public final class GroupLags {
 
@@ -171,7 +172,7 @@ public final class GroupLags {
         .all()
         .forEach((group, groupOffsets) ->
             groupOffsets.forEach((queue, offset) -> {
-              // Offsets can outlive their topics and queues.
+              // Skip deleted topics and queues, whose consumer offsets may still be stored.
               if (exists(queue)) {
                 behind.merge(
                     new GroupTopic(group, queue.topic()), unread(queue, offset), Long::sum);
@@ -214,8 +215,8 @@ public final class GroupLags {
   }
 
   /**
-   * Whether a member subscribes to the topic. Members that assign their own queues have no
-   * subscriptions, so a group without subscriptions may read any topic.
+   * Whether a member of the group subscribes to the topic. Also true if the group has no
+   * subscriptions at all, because members that assign their own queues read without subscribing.
    */
   private boolean isSubscribed(String group, String topic) {
     Set<String> topics =
@@ -266,7 +267,10 @@ public final class GroupLags {
         ArchiveException::estimatedStoreMs);
   }
 
-  /** Returns empty bounds for a deleted topic or queue, because offsets can outlive both. */
+  /**
+   * Returns the queue's bounds, or empty bounds if the topic or queue was deleted while a group
+   * still has an offset in it.
+   */
   private QueueBounds readable(QueueId queue) {
     return exists(queue) ? broker.offsets().bounds(queue) : QueueBounds.EMPTY;
   }

@@ -15,8 +15,8 @@ final class LatencyPercentile {
    * bucket.
    *
    * @param quantile the quantile, for example 0.99
-   * @return null if there were no samples; the last bucket's bound if the percentile lies above
-   *     that bound
+   * @return null if there were no samples; the highest finite bucket bound if the percentile lies
+   *     above that bound
    */
   static @Nullable Double ms(Times before, Times now, double quantile) {
     long samples = 0;

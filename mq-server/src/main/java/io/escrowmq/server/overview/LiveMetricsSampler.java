@@ -23,9 +23,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Samples the metrics of this server's brokers every two seconds, even without clients, so that a
- * new client sees the last ten minutes. Stops before the node does, so that open event streams
- * cannot delay shutdown. Thread-safe.
+ * Samples the metrics of this server's brokers every two seconds, even while no console is open, so
+ * that a newly opened console can chart the last ten minutes. Stops before the node does, so that
+ * open event streams cannot delay shutdown. Thread-safe.
  */
 @Component
 public final class LiveMetricsSampler implements SmartLifecycle {
@@ -66,12 +66,13 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   }
 
   /**
-   * Returns the history of a broker, which receives new points while this server serves the broker.
+   * Returns a broker's history of data points. Points are added as long as the broker runs on this
+   * server.
    */
   public LivePointHistory of(String broker) {
     LivePointHistory history = samplesOf(broker).history;
     if (timer == null) {
-      history.close(); // otherwise a client that connects during shutdown would delay it
+      history.close(); // an event stream opened now would delay the shutdown
     }
     return history;
   }

@@ -31,7 +31,10 @@ public record UndecidedTransactionSummary(
    */
   private static final long OVERDUE_MS = 10_000;
 
-  /** Summarizes the first 10,000 transactions in the state by group. Blocks. */
+  /**
+   * Returns one summary per producer group, from the first 10,000 transactions that have the given
+   * state. Blocks.
+   */
   public static Collection<UndecidedTransactionSummary> of(
       TransactionDesk desk, State state, long nowMs) {
     TreeMap<String, UndecidedTransactionSummary> groups = new TreeMap<>();

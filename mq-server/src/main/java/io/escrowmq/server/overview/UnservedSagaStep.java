@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * the step's name is misspelled. Consumer lag does not reveal this problem, because the step has no
  * consumer group yet.
  *
- * @param name the step's name, or the topic of the saga's compose requests
+ * @param name the step's name, or the topic {@code SAGA-compose} if the saga waits for the
+ *     application that defines it to supply a step's command
  * @param saga the oldest saga that waits for the step
  */
 record UnservedSagaStep(String name, SagaEntry saga) {

@@ -52,7 +52,7 @@ public record RetentionLoss(
         preview.compaction().orElse(null));
   }
 
-  /** Returns the total of two brokers. */
+  /** Combines this broker's preview with that of another broker. */
   public RetentionLoss plus(RetentionLoss other) {
     Map<String, Long> groups = new TreeMap<>(unreadByGroup);
     other.unreadByGroup.forEach((group, count) -> groups.merge(group, count, Long::sum));

@@ -27,7 +27,8 @@ public record TopicRetentionAdmin(RetentionPolicy store, ArchiveTier archive) {
     if (before.attributes().equals(after.attributes())) {
       return Optional.empty();
     }
-    // The broker also validates the attributes, so that a preview fails if the change would.
+    // Request the preview even if the cleanup policy is unchanged: the broker validates the
+    // attributes, so an invalid change fails here too.
     return report
         .preview(after)
         .filter(_ -> !CleanupPolicy.of(before).equals(CleanupPolicy.of(after)))

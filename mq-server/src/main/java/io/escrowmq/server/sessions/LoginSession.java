@@ -24,17 +24,17 @@ public final class LoginSession {
   }
 
   /**
-   * Returns the token that modifying requests must present, and that pages of other sites cannot
-   * know.
+   * Returns the CSRF token, which every modifying request of this session must present. Pages of
+   * other sites cannot read the token.
    */
   public String csrf() {
     return csrf;
   }
 
   /**
-   * Verifies the credentials for one request at a time, and never again after a refusal. Parallel
-   * requests would otherwise lock a directory account with an outdated password, or use a refresh
-   * token twice.
+   * Verifies the credentials. Calls are serialized, and after one failure all later calls throw the
+   * same exception. Parallel requests would otherwise lock a directory account with an outdated
+   * password, or use a refresh token twice.
    *
    * @throws HttpProblemException if the login is no longer valid, or cannot be checked
    */

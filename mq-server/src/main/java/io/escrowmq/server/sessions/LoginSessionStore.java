@@ -106,8 +106,8 @@ public final class LoginSessionStore {
   /**
    * Returns the session with this id and marks it as used; empty if the session has ended.
    *
-   * @param authority decides whether a local user may still log in; for other users, see {@link
-   *     LoginSession#verify}
+   * @param authority decides whether a local user may still log in; for LDAP and OpenID Connect
+   *     users, see {@link LoginSession#verify}
    */
   public synchronized Optional<LoginSession> use(String id, Authority authority) {
     String hash = LoginTokenEncoder.sha256(id);

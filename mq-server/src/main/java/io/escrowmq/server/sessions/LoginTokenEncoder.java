@@ -10,7 +10,10 @@ public final class LoginTokenEncoder {
 
   private LoginTokenEncoder() {}
 
-  /** Returns the SHA-256 hash of the text, as RFC 7636 encodes a code challenge. */
+  /**
+   * Returns the SHA-256 hash of the text in URL-safe Base64 without padding, the encoding of a PKCE
+   * code challenge (RFC 7636).
+   */
   public static String sha256(String text) {
     try {
       return encode(

@@ -6,7 +6,8 @@ import io.escrowmq.spi.protocol.security.Principal;
 public interface SessionCredentials {
 
   /**
-   * Returns the user as of now. May block to ask a directory or an OpenID provider.
+   * Checks that the credentials are still valid, and returns the user with the current roles. May
+   * block to ask a directory or an OpenID provider.
    *
    * @throws io.escrowmq.http.api.HttpProblemException if the login is no longer valid, or cannot be
    *     checked
@@ -16,7 +17,8 @@ public interface SessionCredentials {
   /**
    * A user whose credentials are valid.
    *
-   * @param authorization the header by which another server authenticates a forwarded request
+   * @param authorization the {@code Authorization} header for requests that are forwarded to
+   *     another server on the user's behalf
    */
   record Verified(Principal user, String authorization) {
 

@@ -102,8 +102,9 @@ public final class StreamApplicationSnapshot {
         size.bytes(),
         List.of(brokerName()),
         // The homes are the brokers that store the application's partitions. A home that does not
-        // know the application indicates an interrupted reset. That is normal while the first
-        // instance is still registering, so the homes are reported only after it has finished.
+        // know the application indicates an interrupted reset. The same is normal while the first
+        // instance is still registering, so the homes are reported only once the layout is
+        // complete.
         layout.complete() ? layout.homes() : List.of());
   }
 
@@ -188,7 +189,10 @@ public final class StreamApplicationSnapshot {
     return application.tasks().stream().anyMatch(it -> it.row().name().toString().equals(task));
   }
 
-  /** Returns the size of the application's state together with its limits. */
+  /**
+   * Returns the size of the application's state on this broker, the limits, and any rejected
+   * commit, stalled watermark or dropped event.
+   */
   public StreamDetails.BrokerUsage usage() {
     StateSize size = application.size();
     return new StreamDetails.BrokerUsage(

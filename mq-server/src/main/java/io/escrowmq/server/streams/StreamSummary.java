@@ -92,9 +92,9 @@ public record StreamSummary(
   record Clock(boolean hasPendingEvents, @Nullable Long ageMs) {}
 
   /**
-   * Returns the oldest watermark age among the queues with pending events, or else the newest among
-   * all queues. A fully read queue is not counted as slow, because an idle queue does not keep a
-   * window open for long.
+   * Returns the largest watermark age among the queues with pending events or, if there is none,
+   * the smallest among all queues. A fully read queue is not counted as slow, because an idle queue
+   * does not keep a window open for long.
    */
   static @Nullable Long watermarkAgeMs(List<Clock> clocks) {
     return clocks.stream()

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * makes requests fail as the test has planned, and records heartbeats and lock renewals for {@link
  * KeepAliveReplayer}. Thread-safe.
  *
- * @param timeline the record of events
+ * @param timeline the log of the clients' operations
  * @param failures the planned failures
  * @param clients the recorded keep-alive requests
  */

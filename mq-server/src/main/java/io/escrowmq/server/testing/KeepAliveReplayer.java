@@ -41,7 +41,10 @@ final class KeepAliveReplayer {
         });
   }
 
-  /** Forgets a client that left a group. Its next heartbeat lists its remaining groups. */
+  /**
+   * Stops replaying the heartbeat and the locks of a client that left a group. The client's next
+   * real heartbeat, which lists its remaining groups, is recorded again.
+   */
   void left(ClientConnection connection, String clientId) {
     heartbeats.remove(new Client(connection, clientId));
     locks.keySet().removeIf(member -> member.clientId().equals(clientId));

@@ -34,7 +34,7 @@ final class PlannedFailures {
 
   private final Map<Request, Integer> left = new EnumMap<>(Request.class);
 
-  /** Makes the next requests of a kind fail. The kind is {@code send} or {@code decision}. */
+  /** Makes the next {@code times} requests of the kind {@code send} or {@code decision} fail. */
   synchronized void plan(String request, int times) {
     left.put(Request.valueOf(request.toUpperCase(Locale.ROOT)), times);
   }

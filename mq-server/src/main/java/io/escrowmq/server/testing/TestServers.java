@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The process in which tests run servers. It reads one command per line from standard input and
- * responds on standard output. It exits when the input ends, that is, with the test that started
- * it. Fields are separated by spaces and URL-encoded.
+ * responds on standard output. The process exits when its input is closed, so it does not outlive
+ * the test's JVM. Fields are separated by spaces and URL-encoded.
  *
  * <pre>
  * start LOG ARGUMENT...     starts a server that prints to LOG; the process exits if that fails

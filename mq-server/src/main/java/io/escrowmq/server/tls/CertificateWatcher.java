@@ -159,7 +159,10 @@ public final class CertificateWatcher implements AutoCloseable {
     };
   }
 
-  /** Watches the certificate of a port that installs renewed certificates itself. */
+  /**
+   * Watches a port's certificate only to report its state, because the port installs renewed
+   * certificates itself.
+   */
   private void watch(String port, Loader<TlsIdentity> reader, Path... files) {
     try {
       RenewedFiles<TlsIdentity> renewed = new RenewedFiles<>(List.of(files), reader);
@@ -240,7 +243,7 @@ public final class CertificateWatcher implements AutoCloseable {
     }
   }
 
-  /** Logs a warning only if it differs from the previous one. */
+  /** Logs the certificate's warning, unless the previous check found the same warning. */
   private void logWarning(CertificateState state) {
     String warning = state.warning().orElse("");
     String before = lastWarnings.put(state.port() + state.file(), warning);

@@ -40,7 +40,10 @@ public record WebServerCertificateFiles(
 
   private static final String BUNDLES = "spring.ssl.bundle.";
 
-  /** Returns the bundles that a web server presents, each for different host names. */
+  /**
+   * Returns the files of each certificate that a web server presents: the default certificate and
+   * those for specific host names (SNI).
+   */
   static List<WebServerCertificateFiles> of(Ssl ssl, Binder binder) {
     List<String> names = new ArrayList<>();
     Stream.of(ssl.getBundle()).filter(WebServerCertificateFiles::isSet).forEach(names::add);
@@ -123,8 +126,8 @@ public record WebServerCertificateFiles(
   }
 
   /**
-   * Checks that each key matches its certificate. The framework accepts a mismatch, after which
-   * every connection fails.
+   * Checks that each key matches its certificate. Spring Boot accepts a mismatch, after which every
+   * connection fails.
    */
   private static void requirePairs(SslBundle bundle) throws GeneralSecurityException {
     KeyStore keys = keys(bundle);

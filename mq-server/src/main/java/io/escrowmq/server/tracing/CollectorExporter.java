@@ -95,7 +95,10 @@ final class CollectorExporter implements SpanExporter {
     return CompletableResultCode.ofFailure();
   }
 
-  /** Returns the cause and the remedy. A response's text is omitted: it may echo a token. */
+  /**
+   * Returns the cause and the remedy of a failed export. The body of the collector's response is
+   * omitted, because it may echo a token.
+   */
   private static String describe(@Nullable Throwable failure) {
     if (failure instanceof FailedExportException.HttpExportException http) {
       HttpResponse response = http.getResponse();

@@ -41,7 +41,7 @@ public final class OtlpSpanRecorder implements SpanRecorder, AutoCloseable {
   private static final int MAX_BATCH_SPANS = 512;
   private static final Duration EXPORT_INTERVAL = Duration.ofMillis(500);
 
-  /** How long a collector can delay the end of the process. */
+  /** The maximum time that shutdown waits for the last spans to be exported. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   private final SpanCounters counters;
@@ -134,8 +134,8 @@ public final class OtlpSpanRecorder implements SpanRecorder, AutoCloseable {
   }
 
   /**
-   * Returns whether a span is sampled. The decision depends only on the trace id, so a trace gets
-   * all its spans or none.
+   * Returns whether a span is sampled. The sender must have sampled the trace; beyond that, only
+   * the trace id decides, so a trace gets all its spans or none.
    */
   private boolean isSampled(SpanContext parent) {
     return parent.isSampled()

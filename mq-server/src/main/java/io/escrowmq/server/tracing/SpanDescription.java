@@ -9,8 +9,8 @@ import java.util.Locale;
 
 /**
  * The name, kind and attributes of a span (source: OpenTelemetry's semantic conventions for
- * messaging spans). The conventions define the operations of clients only, so no span has an
- * operation type, and none has the kind of a producer or consumer.
+ * messaging spans). The conventions define only the operations of clients, so the broker's spans
+ * have no {@code messaging.operation.type}, and never the kind PRODUCER or CONSUMER.
  */
 record SpanDescription(String name, SpanKind kind, Attributes attributes) {
 

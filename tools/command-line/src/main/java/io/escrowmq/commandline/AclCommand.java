@@ -138,8 +138,9 @@ final class AclCommand extends ParentCommand {
   }
 
   /**
-   * Returns the entries with this decision for the actions. The actions are removed from opposite
-   * entries for the same resource and addresses.
+   * Returns the user's ACL entries after applying {@code decision} (ALLOW or DENY) to the actions
+   * in the options. These actions are removed from entries with the opposite decision for the same
+   * resource and addresses.
    */
   static List<Object> mergeEntries(
       JsonNode before, PermissionOptions permissionOptions, String decision) {
@@ -182,7 +183,8 @@ final class AclCommand extends ParentCommand {
   }
 
   private static boolean isAbout(JsonNode entry, String resource) {
-    // The type may be written in any case, but names that differ in case are different resources.
+    // Compare parsed patterns: a resource's type (Topic, Group) is case-insensitive, but its name
+    // is case-sensitive.
     return ResourcePattern.parse(entry.path("resource").asString())
         .equals(ResourcePattern.parse(resource));
   }

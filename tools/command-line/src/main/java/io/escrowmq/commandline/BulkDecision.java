@@ -118,7 +118,8 @@ final class BulkDecision {
       cursor = answer.path("nextCursor").asString(null);
       more = all ? cursor != null : at < named.size();
     } while (more);
-    // Include the handles that are already decided, so that the server reports the result for each.
+    // The preview omits transactions that are already decided. Add all named handles, so that the
+    // server reports a result for each.
     found.addAll(preview ? List.of() : named);
     ArrayNode list = sum.putArray("handles");
     found.forEach(list::add);

@@ -58,12 +58,15 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
 
   private final CommandEnvironment environment;
 
-  /** Creates the commands for use without a process, for example to list them. */
+  /** Creates the commands with an empty environment, for example to list them. */
   public Cli() {
     this(CommandEnvironment.empty());
   }
 
-  /** Creates the commands for an environment. */
+  /**
+   * Creates the commands, which take their environment variables and input from {@code
+   * environment}.
+   */
   public Cli(CommandEnvironment environment) {
     this.environment = environment;
   }

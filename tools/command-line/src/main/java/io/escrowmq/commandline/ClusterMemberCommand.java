@@ -98,7 +98,10 @@ final class ClusterMemberCommand extends ParentCommand {
         member + " is no longer a member, but the other members are still taking over its shards.");
   }
 
-  /** Waits until the member reaches the expected state, and reports the result. */
+  /**
+   * Waits until the member has one of the {@code wanted} states, and prints {@code success}. Prints
+   * {@code halfway} if the wait times out.
+   */
   private static int finish(
       AdminApiClient api,
       JsonNode begun,

@@ -23,7 +23,10 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionCommand implements Callable<Integer> {
 
-  /** The commands that the launcher script runs itself. */
+  /**
+   * The commands that the script {@code mq} handles itself. They are not in picocli's command tree,
+   * so they are added for completion.
+   */
   private static final List<String> OF_SCRIPT = List.of("migrate", "version", "help");
 
   private static final List<String> OF_SOURCE_TREE =

@@ -34,7 +34,7 @@ public final class CopyProgress implements StorageCopy.Progress {
   private CopyStep step = CopyStep.MESSAGES;
   private @Nullable ProgressBar bar;
 
-  /** Creates a display for an output that may be a terminal. */
+  /** Creates a display, which draws a progress bar if {@code terminal} is true. */
   public CopyProgress(PrintWriter out, TimeSource time, boolean terminal) {
     this.out = out;
     this.time = time;

@@ -181,7 +181,10 @@ final class DeadLetterCommand extends ParentCommand {
     return api.print(answer, "sent " + described(answer, group));
   }
 
-  /** Resends no more than the previewed dead letters, in as many requests as necessary. */
+  /**
+   * Resends the dead letters, in as many requests as necessary. The server resends nothing if there
+   * are more dead letters than the preview showed.
+   */
   private static JsonNode sendAll(
       AdminApiClient api, String group, Map<String, Object> body, JsonNode preview) {
     body.put("expected", preview.path("count").asLong());

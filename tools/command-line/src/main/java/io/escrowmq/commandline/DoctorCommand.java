@@ -75,7 +75,10 @@ final class DoctorCommand implements Callable<Integer> {
     this(TimeSource.system(), Disk.real(), System.getProperty("user.name"));
   }
 
-  /** Creates the command with another clock and disk, for the account that would start a server. */
+  /**
+   * Creates the command with the given clock and disk. {@code account} is the operating system user
+   * that would start the server.
+   */
   DoctorCommand(TimeSource time, Disk disk, String account) {
 
     this.time = time;
@@ -194,7 +197,10 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /** Compares the server's clock, which has a resolution of one second, with this machine's. */
+  /**
+   * Compares the server's {@code Date} header, which has a resolution of one second, with this
+   * machine's times before and after the request.
+   */
   private void checkClock(String date, Instant before, Instant after) {
     Instant there = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
     Duration ahead = Duration.between(after, there);

@@ -64,7 +64,10 @@ final class MessageCommand extends ParentCommand {
         });
   }
 
-  /** Returns the error for an empty result. The server itself reports an unknown id. */
+  /**
+   * Returns the error for a search by topic or key that found no message. For an unknown id, the
+   * server responds with its own error.
+   */
   static CliException notFound(@Nullable String topic, @Nullable String key) {
     return key == null
         ? new CliException(

@@ -16,7 +16,7 @@ final class OperatorOption {
       description = "Your name, for servers without authentication (default: your user and host)")
   @Nullable String operator;
 
-  /** Returns the name to send; empty if credentials identify the user. */
+  /** Returns the operator's name for the request; empty if credentials identify the user. */
   Optional<String> name(AdminApiClient api) {
     if (operator != null) {
       return Optional.of(operator);

@@ -72,7 +72,8 @@ final class StorageCommand extends ParentCommand {
 
   /**
    * A placeholder for a separate program, which the launcher script starts instead of this command.
-   * This code runs only where there is no script, as in the container image.
+   * This code runs only where that script is not used, as in the container image, and prints how to
+   * start the program.
    */
   @Command(
       name = "check",

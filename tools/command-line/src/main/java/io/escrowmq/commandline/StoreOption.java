@@ -34,7 +34,10 @@ public final class StoreOption {
 
   private StoreOption() {}
 
-  /** The options for the target store of the commands that fill one. */
+  /**
+   * The options {@code --to} and {@code --to-set}, which name the store that a copy, restore or
+   * migration writes.
+   */
   public static final class TargetOptions {
 
     @Spec(Spec.Target.MIXEE)
@@ -72,8 +75,8 @@ public final class StoreOption {
   /**
    * Returns the store that a server with these settings would open.
    *
-   * @param option the name of the command's option; the option for settings has the suffix {@code
-   *     -set}
+   * @param option the option's name for error messages, such as {@code --to}; the settings are
+   *     reported as {@code --to-set}
    * @param store {@code TYPE} or {@code TYPE:DIR}
    * @param settings {@code KEY=VALUE} pairs, with or without the server's key prefix
    * @throws IllegalArgumentException with the reason and a remedy if the input does not describe a

@@ -26,7 +26,10 @@ import tools.jackson.databind.JsonNode;
 final class StreamsCommand extends ParentCommand {
   private static final String PATH = "/api/v1/streams";
 
-  /** The options that select the tasks to resume, and how. */
+  /**
+   * The options of {@code resume}: which parked tasks to resume, and whether to skip the failing
+   * event.
+   */
   static final class ResumeOptions {
     @Option(
         names = "--task",
@@ -115,7 +118,10 @@ final class StreamsCommand extends ParentCommand {
     return reportSilentBrokers(api, answer);
   }
 
-  /** Prints lines with control characters replaced, because clients supply these texts. */
+  /**
+   * Prints the text without its first {@code skipped} lines. Replaces control characters, because
+   * the text comes from a client application.
+   */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
     text.asString().lines().skip(skipped).forEach(it -> out.println(TerminalText.singleLine(it)));
   }

@@ -234,7 +234,9 @@ final class TransactionCommand extends ParentCommand {
     return PagedQueries.print(api, answer, events(answer));
   }
 
-  /** The byte-order mark and the destination of an export. */
+  /**
+   * The options of {@code export}: the output file, and whether CSV starts with a byte-order mark.
+   */
   static final class ExportOptions {
 
     @Option(

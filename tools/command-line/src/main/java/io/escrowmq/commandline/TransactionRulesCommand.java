@@ -42,8 +42,8 @@ final class TransactionRulesCommand extends ParentCommand {
   }
 
   /**
-   * The values of check-back rules. For an omitted value, the next more general rules apply, and
-   * finally those of the cluster.
+   * The options that set the check-back rules of a group or topic. An omitted value is inherited
+   * from more general rules, and ultimately from the cluster's rules.
    */
   static final class RuleOptions {
 

@@ -39,7 +39,7 @@ final class UserCommand extends ParentCommand {
     NONE
   }
 
-  /** Whether a user has all permissions. */
+  /** The type of a user. A SUPER user has all permissions. */
   enum Type {
     NORMAL,
     SUPER

@@ -29,8 +29,8 @@ import org.springframework.core.io.FileSystemResource;
 /**
  * The operator's file that lets the server resolve a producer group's undecided transactions
  * through an HTTP service or a database table instead of check-backs, with lines of the form {@code
- * group.http.name=value} or {@code group.sql.name=value}. This file is the only source of check
- * addresses.
+ * group.http.name=value} or {@code group.sql.name=value}. The URLs of these services and databases
+ * come only from this file, never from a client.
  */
 public final class ChecksFile {
 
@@ -95,7 +95,7 @@ public final class ChecksFile {
     return checks;
   }
 
-  /** Returns the secret files that the file refers to. */
+  /** Returns the paths of the HTTP checks' secret files and the SQL checks' password files. */
   public List<Path> secretFiles() {
     List<Path> files = new ArrayList<>();
     http.values().forEach(values -> files.add(Path.of(values.get("secret-file"))));

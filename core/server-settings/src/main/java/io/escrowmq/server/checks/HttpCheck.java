@@ -37,11 +37,15 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class HttpCheck implements ExternalCheck {
 
-  /** HMAC-SHA256 over handle, time and key, in hexadecimal digits. */
+  /**
+   * The request header with the hexadecimal HMAC-SHA256 of the transaction's handle, the request
+   * time and the message's unique key.
+   */
   static final String SIGNATURE = "X-EscrowMQ-Signature";
 
   /**
-   * Milliseconds since the epoch. The value is signed, so that a replayed request can be detected.
+   * The header with the request time, in milliseconds since the epoch. The value is signed, so that
+   * a replayed request can be detected.
    */
   static final String TIMESTAMP = "X-EscrowMQ-Timestamp";
 
@@ -110,7 +114,7 @@ final class HttpCheck implements ExternalCheck {
             .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
     TraceContext.of(name -> checkRequest.message().property(name).orElse(null))
         .ifPresent(context -> context.properties().forEach(request::header));
-    // A longer response is an error, so that a peer cannot exhaust memory.
+    // A response above MAX_RESPONSE_BYTES is an error, so that a peer cannot exhaust memory.
     return client
         .sendAsync(
             request.build(),

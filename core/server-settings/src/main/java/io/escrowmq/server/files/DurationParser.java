@@ -83,7 +83,7 @@ public final class DurationParser {
     return sum;
   }
 
-  /** Returns the unit's index in the list, or -1 for an unknown name. */
+  /** Returns the unit's index in {@code UNITS}, or -1 for an unknown name. */
   private static int unit(String name) {
     for (int i = 0; i < UNITS.size(); i++) {
       if (UNITS.get(i).names().contains(name)) {

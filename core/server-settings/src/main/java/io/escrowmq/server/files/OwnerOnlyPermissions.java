@@ -69,7 +69,10 @@ public final class OwnerOnlyPermissions {
     }
   }
 
-  /** Whether the file is world-readable. Group permissions are assumed to be intentional. */
+  /**
+   * Whether every account can read the file. Read access for the file's group does not count,
+   * because it is assumed to be intentional.
+   */
   public static boolean isWorldReadable(Path file) {
     try {
       return permissionsOfOthers(file).contains(PosixFilePermission.OTHERS_READ);

@@ -18,8 +18,8 @@ public final class ScratchFolder {
   private static final Logger log = LoggerFactory.getLogger(ScratchFolder.class);
 
   /**
-   * The directory into which Netty extracts its native library. Netty works without the library,
-   * but more slowly.
+   * The system property that names the directory into which Netty extracts its native library.
+   * Netty works without the library, but more slowly.
    */
   private static final String NETTY = "io.netty.native.workdir";
 
@@ -36,8 +36,8 @@ public final class ScratchFolder {
   }
 
   /**
-   * Makes libraries extract their native code into the folder if the temporary directory is
-   * unusable.
+   * Makes libraries extract their native code into the scratch folder if the system's temporary
+   * directory is unusable.
    */
   public static void useForNativeLibraries(Path dataDirectory) throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));

@@ -19,7 +19,8 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
  * Loads settings files in the encoding in which they were saved, and reports the line of a syntax
- * error. Takes precedence over the framework's own loaders, and passes them UTF-8.
+ * error. Takes precedence over Spring Boot's own loaders, and delegates to them after converting
+ * the text to UTF-8.
  */
 public abstract sealed class SettingsFileLoader implements PropertySourceLoader {
 
@@ -38,7 +39,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   @Order(0)
   public static final class OfProperties extends SettingsFileLoader {
 
-    /** Called by the framework, and used for other files of this format. */
+    /** Creates the loader, for Spring Boot or for code that reads a file of this format itself. */
     public OfProperties() {
       super(new PropertiesPropertySourceLoader());
     }
@@ -67,7 +68,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   @Order(1)
   public static final class OfYaml extends SettingsFileLoader {
 
-    /** Called by the framework, and used for other files of this format. */
+    /** Creates the loader, for Spring Boot or for code that reads a file of this format itself. */
     public OfYaml() {
       super(new YamlPropertySourceLoader());
     }

@@ -19,8 +19,8 @@ public final class SettingsProblems {
   }
 
   /**
-   * Runs a check across settings, unless one of them is already invalid, which would only cause
-   * follow-up errors.
+   * Runs a check that involves the given settings. Skips the check if one of these settings is
+   * already invalid, to avoid follow-up errors.
    *
    * @param check throws the problem that it finds
    * @param settings prefixes of the settings' keys; a problem is recorded under the first

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
-/** The settings of the archive in object storage, which is off without an address. */
+/** The settings of the archive in object storage, which is disabled if {@code url} is empty. */
 public record ArchiveSettings(
     @DefaultValue("") String url,
     @DefaultValue("") String accessKey,

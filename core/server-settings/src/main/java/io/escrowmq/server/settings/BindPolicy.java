@@ -36,7 +36,7 @@ final class BindPolicy {
    *
    * @return the warning to log if the override is in use
    * @throws NodeStartException if an unprotected address is reachable from the network without the
-   *     override, or if there is no address to advertise
+   *     override, or if the bind address is a wildcard and no advertised address is set
    */
   static Optional<String> check(EscrowSettings settings, List<HttpListener> http) {
     InetAddress bind = resolve("escrowmq.bind-address", settings.bindAddress());

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * other.
  *
  * @param headers the headers of each export request, by lower-case name
- * @param authorities the authorities that may sign the collector's certificate; empty for the JVM's
+ * @param authorities the authorities that may sign the collector's certificate; empty to use the
+ *     JVM's trust store
  * @param identity the server's client certificate
  */
 public record CollectorCredentials(
@@ -35,7 +36,7 @@ public record CollectorCredentials(
 
   private static final int MAX_HEADERS_LENGTH = 16 * 1024;
 
-  /** A field line (source: RFC 9110, section 5), restricted to ASCII. */
+  /** Matches an HTTP header line (source: RFC 9110, section 5), restricted to ASCII. */
   private static final Pattern HEADER =
       Pattern.compile("([-!#$%&'*+.^_`|~0-9A-Za-z]++)[ \\t]*+:[ \\t]*+([ -~]++)");
 
@@ -100,7 +101,8 @@ public record CollectorCredentials(
    * Parses lines of the form {@code Name: value}; blank lines and lines that begin with {@code #}
    * are skipped.
    *
-   * @throws IOException with a message that names the line but does not quote its secret
+   * @throws IOException if a line is invalid; the message has the line's number but not its value,
+   *     which may be a secret
    */
   static Map<String, String> parseHeaders(byte[] content) throws IOException {
     String text = TextFileReader.decode(content);

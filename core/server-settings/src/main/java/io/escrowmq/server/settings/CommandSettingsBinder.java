@@ -18,7 +18,9 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.FileSystemResource;
 
-/** Binds settings that were passed to a command, instead of this process's own server settings. */
+/**
+ * Reads server settings for a command-line tool, from the values or the file passed to the command.
+ */
 public final class CommandSettingsBinder {
 
   private CommandSettingsBinder() {}

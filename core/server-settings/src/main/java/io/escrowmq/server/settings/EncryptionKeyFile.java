@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the keys for users' secrets. If the file becomes unusable while the server runs,
- * its last valid content stays in use. Thread-safe.
+ * The file with the keys that encrypt users' secrets in the store. If the file becomes unusable
+ * while the server runs, its last valid content stays in use. Thread-safe.
  */
 final class EncryptionKeyFile implements KeyRingSource {
 

@@ -61,7 +61,10 @@ public record EscrowSettings(
   /** The default backup directory within the data directory. */
   public static final String BACKUPS = "backups";
 
-  /** The prefix of the storage settings, which also precedes the names of engines. */
+  /**
+   * The prefix of the storage settings. An engine's own settings are below {@code
+   * escrowmq.storage.ENGINE}.
+   */
   static final String STORAGE = PREFIX + ".storage";
 
   /** Returns the address advertised to clients. */
@@ -158,7 +161,10 @@ public record EscrowSettings(
           .check();
     }
 
-    /** Matches an engine id ignoring case. Returns the text unchanged if no engine matches. */
+    /**
+     * Returns the id of the installed engine that equals {@code engine} ignoring case, or {@code
+     * engine} itself if there is none.
+     */
     private static String canonicalEngineId(String engine) {
       return engine.equals(engine.toLowerCase(Locale.ROOT))
           ? engine // the common case needs no engine lookup
@@ -191,7 +197,7 @@ public record EscrowSettings(
       @DefaultValue("false") boolean allowShort,
       @DefaultValue("false") boolean deleteUnreadWhenFull) {
 
-    /** A shorter retention is rejected unless it is explicitly allowed. */
+    /** The minimum retention, unless {@code allow-short} is set. */
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
@@ -314,7 +320,7 @@ public record EscrowSettings(
       @DefaultValue("*") String topics) {
 
     /**
-     * Returns the topics that {@code topics} allows.
+     * Returns the topics to which this intake may send, parsed from the setting {@code topics}.
      *
      * @param name the name of the intake
      * @throws IllegalArgumentException if the setting can match no topic

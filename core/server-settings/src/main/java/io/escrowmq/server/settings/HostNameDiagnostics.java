@@ -36,7 +36,10 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
     return new HostNameDiagnostics(InetAddress::getAllByName, AdvertisedAddress.ofThisMachine());
   }
 
-  /** Returns all problems found; empty for a server that is meant only for its own machine. */
+  /**
+   * Returns the problems with the bind address, the advertised address and the Raft members. The
+   * first two are not checked if the server and all members use loopback addresses.
+   */
   public List<NodeStartException> findProblems(EscrowSettings settings) {
     List<NodeStartException> found = new ArrayList<>();
     String bind = settings.bindAddress();

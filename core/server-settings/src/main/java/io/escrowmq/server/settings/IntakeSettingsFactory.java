@@ -31,7 +31,8 @@ final class IntakeSettingsFactory {
   /**
    * Returns the intakes whose rows one shard moves into queues. A table in the store's database is
    * divided among all shards. A table in another database is handled only by the first shard,
-   * because the ids of the rows that were moved last are recorded in one shard's store.
+   * because the ids of the last moved rows, which prevent duplicates, are recorded in the store of
+   * a single shard.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

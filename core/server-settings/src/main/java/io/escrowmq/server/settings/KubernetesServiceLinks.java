@@ -27,7 +27,10 @@ final class KubernetesServiceLinks {
               + "|.*_SERVICE_PORT(_[A-Z0-9_]+)?"
               + "|.*_PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?");
 
-  /** Matches the variables that can be distinguished from a setting only by their value. */
+  /**
+   * Matches a name that may be a service variable or a port setting. A service variable has a value
+   * such as {@code tcp://HOST:PORT}.
+   */
   private static final Pattern PORT = Pattern.compile(".*_PORT");
 
   private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");

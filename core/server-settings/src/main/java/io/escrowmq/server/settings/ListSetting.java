@@ -9,7 +9,10 @@ final class ListSetting {
 
   private ListSetting() {}
 
-  /** Returns the non-empty values between the matches of a pattern, without outer whitespace. */
+  /**
+   * Splits the text at the regular expression {@code separator}, strips the values and drops empty
+   * values.
+   */
   static List<String> split(@Nullable String text, String separator) {
     return text == null
         ? List.of()

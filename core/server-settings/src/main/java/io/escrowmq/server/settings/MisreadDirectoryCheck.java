@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Prevents creating an empty store next to existing data whose directory name is a misreading of
- * the setting: a name that includes the setting's surrounding whitespace, or its UTF-8 characters
+ * Prevents the server from creating an empty store while the data is in a directory whose name is a
+ * misreading of {@code data-dir}: the value with its surrounding whitespace, or its UTF-8 bytes
  * decoded as ISO 8859-1.
  */
 final class MisreadDirectoryCheck {
@@ -18,10 +18,10 @@ final class MisreadDirectoryCheck {
   private MisreadDirectoryCheck() {}
 
   /**
-   * Looks for such a directory if the intended directory does not exist.
+   * Looks for a directory with a misread name if the intended directory does not exist.
    *
    * @param written the setting as it was typed
-   * @throws NodeStartException if there is such a directory
+   * @throws NodeStartException if a directory with a misread name exists
    */
   static void check(String written, Path intended) {
     if (Files.exists(intended) || written.contains("${")) {

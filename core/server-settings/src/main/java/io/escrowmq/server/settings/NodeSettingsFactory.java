@@ -58,8 +58,8 @@ public final class NodeSettingsFactory {
   }
 
   /**
-   * Returns the options of the client listeners by protocol id. The listeners of additional broker
-   * names have the suffix {@code @NAME}.
+   * Returns the options of the client listeners by protocol id. The listeners of an additional
+   * broker name have the key {@code ID@NAME}.
    */
   public static Map<String, Map<String, String>> protocols(EscrowSettings settings) {
     ServerPlan plan = plan(settings);
@@ -95,9 +95,13 @@ public final class NodeSettingsFactory {
         settings.security().allowedHostNames());
   }
 
-  /** Returns the required client ports by role; 0 means any free port. */
+  /**
+   * Returns the client ports that the server must bind, by the listener's role; 0 means any free
+   * port.
+   */
   public static Map<String, Integer> ports(EscrowSettings settings) {
-    // The ports do not depend on the bind address, which may be invalid.
+    // Assume a loopback address instead of resolving the bind address, which may be invalid and
+    // does not affect the ports.
     return PROTOCOLS.ports(plan(settings, true));
   }
 
@@ -162,7 +166,10 @@ public final class NodeSettingsFactory {
     return options;
   }
 
-  /** Returns the options with the secrets read from their files. */
+  /**
+   * Returns a copy of the options in which each {@code KEY-file} of a secret is replaced by {@code
+   * KEY}, with the secret read from that file.
+   */
   private static Map<String, String> withSecrets(
       PluginSettings parts, String part, Map<String, String> set) {
     Map<String, String> options = new HashMap<>(set);

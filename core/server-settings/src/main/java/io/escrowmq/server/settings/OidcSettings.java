@@ -41,7 +41,7 @@ public record OidcSettings(
     return Objects.requireNonNull(LoginSettingsCheck.isSet(audience) ? audience : clientId);
   }
 
-  /** Returns the claim with the operator's name. */
+  /** Returns the name of the token claim that holds the operator's user name. */
   public String effectiveNameClaim() {
     return nameClaim == null || nameClaim.isEmpty() ? "preferred_username" : nameClaim;
   }

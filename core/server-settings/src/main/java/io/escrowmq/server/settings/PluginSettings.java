@@ -38,14 +38,20 @@ enum PluginSettings {
     this.options = options;
   }
 
-  /** Marks the record component that holds these settings. */
+  /**
+   * Marks the component of {@code EscrowSettings} that holds the engines' or the protocols'
+   * settings.
+   */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   @interface Of {
     PluginSettings value();
   }
 
-  /** Returns the rows of the reference page for these settings. */
+  /**
+   * Describes every option of every plugin. Each secret option gets a second setting, with the
+   * suffix {@code -file}.
+   */
   List<SettingDescriptor> settings() {
     List<SettingDescriptor> all = new ArrayList<>();
     options.forEach((plugin, own) ->
@@ -80,7 +86,10 @@ enum PluginSettings {
     return files;
   }
 
-  /** Binds the operator's values, by plugin id and under the plugins' own option keys. */
+  /**
+   * Returns the values that the operator has set, by plugin id and then by the plugin's own option
+   * key.
+   */
   Map<String, Map<String, String>> bind(Binder binder, BindHandler handler) {
     Map<String, Map<String, String>> all = new LinkedHashMap<>();
     options.forEach((plugin, own) -> {

@@ -53,7 +53,10 @@ final class RangeValidator {
             + " digits, and _ - % |");
   }
 
-  /** Validates any other rule. The rule's text follows the setting's name in the error message. */
+  /**
+   * Records a violation unless {@code satisfied} is true. The error message is the setting's name
+   * followed by {@code rule}.
+   */
   RangeValidator require(String setting, boolean satisfied, String rule) {
     if (!satisfied) {
       violations.putIfAbsent(prefix + setting, prefix + setting + rule);

@@ -27,13 +27,19 @@ final class RawSettingValues {
   private static final Set<String> SECRETS =
       Set.of("password", "secret", "admin-secret", "bind-password", "client-secret");
 
-  /** Error messages omit these values like secrets, because a URL may contain a password. */
+  /**
+   * Error messages omit the values of settings whose last key segment is in this set, because a URL
+   * may contain a password.
+   */
   private static final Set<String> URLS = Set.of("endpoint", "url");
 
   /** Matches a value that consists entirely of a reference to another setting or variable. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");
 
-  /** Matches the names of credentials that no catalog declares, such as those of Spring Boot. */
+  /**
+   * Matches the names of settings that hold credentials but are not declared as secrets, such as
+   * Spring Boot's key store password.
+   */
   private static final Pattern CREDENTIAL_NAME =
       Pattern.compile(".*(password|secret|token|api-?key|authorization)");
 
@@ -43,7 +49,7 @@ final class RawSettingValues {
 
   /**
    * Returns the value of a string setting. A secret is used as written, unless the whole value is a
-   * reference.
+   * reference of the form <code>${NAME}</code>.
    *
    * @param bound the bound value, with references resolved
    * @throws IllegalArgumentException if the text is in quotation marks, which would become part of

@@ -14,7 +14,10 @@ public record RoleGroups(
     @Nullable String settle,
     @Nullable String admin) {
 
-  /** Returns the groups that grant the role directly. */
+  /**
+   * Returns the groups listed for exactly this role, without the groups of higher roles that
+   * include it.
+   */
   public List<String> of(Role role) {
     String groups =
         switch (role) {
@@ -31,7 +34,7 @@ public record RoleGroups(
     return of(Role.LOOK).isEmpty() && of(Role.OPERATE).isEmpty() && !grantsSettle();
   }
 
-  /** Whether a group may decide transactions. */
+  /** Whether any group has SETTLE or ADMIN, the roles that may commit or roll back transactions. */
   boolean grantsSettle() {
     return !of(Role.SETTLE).isEmpty() || !of(Role.ADMIN).isEmpty();
   }

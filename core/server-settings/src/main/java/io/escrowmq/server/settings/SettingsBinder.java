@@ -67,7 +67,7 @@ public record SettingsBinder(
     return new SettingsBinder(sources, references, problems).settings();
   }
 
-  /** Converts a binding failure of a framework setting to an exception with a remedy. */
+  /** Converts a binding failure of a Spring Boot setting to an exception with a remedy. */
   public static NodeStartException refusal(BindException failure) {
     Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
     @Nullable ConfigurationProperty property = failure.getProperty();
@@ -90,7 +90,7 @@ public record SettingsBinder(
     @Nullable EscrowSettings settings =
         binder.bindOrCreate(
             EscrowSettings.PREFIX, Bindable.of(EscrowSettings.class), collectingBindHandler);
-    if (settings == null) { // a top-level value is out of range
+    if (settings == null) { // a top-level value is invalid: use the defaults
       settings =
           new Binder(List.of(), this::value, conversions)
               .bindOrCreate(EscrowSettings.PREFIX, EscrowSettings.class);
@@ -106,8 +106,8 @@ public record SettingsBinder(
   }
 
   /**
-   * Returns the framework's conversions with stricter converters, because the framework would read
-   * a number without a unit as milliseconds or bytes.
+   * Returns Spring's conversions with stricter converters for durations and sizes, because Spring
+   * would read a number without a unit as milliseconds or bytes.
    */
   @SuppressWarnings("NullAway") // a converter returns null for an unset value
   private static ConversionService conversions() {
@@ -131,7 +131,10 @@ public record SettingsBinder(
     return text.isEmpty() ? null : DataSize.ofBytes(SizeParser.parse(text));
   }
 
-  /** Receives the result of binding each setting. */
+  /**
+   * Applies {@code RawSettingValues.of} to each bound value, and collects binding failures as
+   * problems instead of throwing.
+   */
   private final class CollectingBindHandler implements BindHandler {
 
     @Override

@@ -66,7 +66,10 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
                 .anyMatch(variable -> matches(variable, upper, "[A-Z0-9]+")));
   }
 
-  /** Whether the text matches the key, in which {@link #NAME} matches any name. */
+  /**
+   * Whether the text matches the key, in which each {@link #NAME} placeholder stands for the
+   * regular expression {@code names}.
+   */
   private static boolean matches(String key, String text, String names) {
     int name = key.toLowerCase(Locale.ROOT).indexOf(NAME);
     if (name < 0) {
@@ -78,7 +81,10 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
             .collect(Collectors.joining(names)));
   }
 
-  /** The environment variable that sets a key. */
+  /**
+   * Returns the name of the environment variable for a key, with each hyphen replaced by {@code
+   * dash}.
+   */
   static String variable(String key, String dash) {
     return key.toUpperCase(Locale.ROOT).replace(".", "_").replace("-", dash);
   }

@@ -98,8 +98,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   }
 
   /**
-   * Validates commonly used framework settings before anything is opened. Returns false if one is
-   * invalid.
+   * Validates the Spring Boot settings under {@code prefix} before anything is opened. Returns
+   * false if one is invalid.
    */
   private static boolean checkFramework(
       ConfigurableEnvironment environment,

@@ -23,8 +23,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * The settings that a server started here would read from its files and environment, with all their
- * problems. Immutable.
+ * The settings that a server started in the current working directory would read from its files and
+ * environment, with all their problems. Immutable.
  *
  * @param set the explicitly configured settings, in catalog order; all others have their defaults
  * @param problems the problems that would prevent the server from starting
@@ -152,7 +152,10 @@ public record SettingsReport(
         : String.valueOf(property.getOrigin());
   }
 
-  /** The path in a text like {@code URL [file:/etc/escrowmq/escrowmq.yaml]}. */
+  /**
+   * Extracts the path from a resource description such as {@code URL
+   * [file:/etc/escrowmq/escrowmq.yaml]}.
+   */
   private static String file(String description) {
     Matcher url = FILE_URL.matcher(description);
     return url.find() ? Path.of(URI.create(url.group(1))).toString() : description;

@@ -16,8 +16,8 @@ import org.springframework.core.env.StandardEnvironment;
 
 /**
  * Finds unknown keys under the server's prefix and unused process arguments, so that a typo does
- * not silently select a default. Client keys are ignored, because a server and an application can
- * share an environment.
+ * not silently select a default. Keys under {@code escrowmq.client} are ignored, because a server
+ * and an application can share an environment.
  */
 record UnknownKeyCheck(SettingsCatalog catalog) {
 

@@ -5,7 +5,7 @@ import io.escrowmq.commandline.rest.PagedQueries;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the lists of the archive's REST routes, from all brokers. */
+/** Fetches all pages of the REST API's lists of archives and archived topics, for all brokers. */
 record ArchiveQueries(AdminApiClient api) {
 
   static final String PATH = "/api/v1/archive";

@@ -33,7 +33,7 @@ public final class BucketOptions {
           "A setting of the archive, for example archive.url=file:/mnt/archive; repeatable")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
-  /** Whether one of the options was given. */
+  /** Whether {@code --config} or {@code --set} was given. */
   public boolean isPresent() {
     return file != null || !overrides.isEmpty();
   }
@@ -50,8 +50,8 @@ public final class BucketOptions {
     report.set().stream()
         .filter(it -> it.setting().startsWith(PREFIX))
         .forEach(it -> values.put(it.setting(), it.value()));
-    // Ignores the archive's maximum age. These commands delete no messages, so that age need not
-    // fit the store's retention.
+    // Drop max-age, which validation would compare with the store's retention. The retention is not
+    // read here, and these commands delete no messages.
     values.remove(PREFIX + "max-age");
     overrides.forEach((key, value) ->
         values.put(

@@ -47,7 +47,10 @@ public final class CliException extends RuntimeException {
     return httpStatus;
   }
 
-  /** Returns the code in the server's response; empty if there is none. */
+  /**
+   * Returns the error code in the server's response body, such as {@code BROKER_NEEDED}; empty if
+   * there is none.
+   */
   public String errorCode() {
     return errorCode;
   }

@@ -41,8 +41,9 @@ public record CommandEnvironment(
     }
 
     /**
-     * Whether this stream is a terminal. On Linux, the name of the stream's device decides.
-     * Elsewhere, {@link java.io.Console#isTerminal} decides, which cannot tell the streams apart.
+     * Whether this stream is a terminal. On Linux, checks the name of the stream's device.
+     * Elsewhere, falls back to {@link java.io.Console#isTerminal}, which gives the same answer for
+     * all three streams.
      */
     private boolean isTerminal() {
       try {
@@ -56,7 +57,7 @@ public record CommandEnvironment(
     }
   }
 
-  /** A root command that has its own environment. */
+  /** A root command that supplies the environment for all its subcommands. */
   public interface Provider {
     CommandEnvironment environment();
   }
@@ -78,7 +79,10 @@ public record CommandEnvironment(
         InputStream.nullInputStream(), OutputStream.nullOutputStream(), Set.of(), Map.of());
   }
 
-  /** Returns the environment in which a command runs; an empty one outside the command tree. */
+  /**
+   * Returns the environment in which a command runs; the empty environment if the root command is
+   * not a {@code Provider}.
+   */
   public static CommandEnvironment of(CommandSpec command) {
     return command.root().userObject() instanceof Provider root ? root.environment() : empty();
   }

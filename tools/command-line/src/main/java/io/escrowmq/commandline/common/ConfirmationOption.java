@@ -4,8 +4,8 @@ import java.io.Console;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --yes}, and the prompt that precedes an irreversible action without that
- * option.
+ * The option {@code --yes}. Without the option, the user must confirm an irreversible action at a
+ * prompt.
  */
 public final class ConfirmationOption {
 
@@ -18,8 +18,8 @@ public final class ConfirmationOption {
   }
 
   /**
-   * Returns if {@code --yes} was given, or if the user answers yes on the terminal. Fails
-   * otherwise, and always if there is no terminal to ask on.
+   * Asks the user to confirm, unless {@code --yes} was given. Throws if the answer is not yes, or
+   * if there is no terminal to ask on.
    *
    * @param refusal the error message if the user does not confirm
    */

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
     })
 public final class ContextCommand extends ParentCommand {
 
-  /** The variable that selects a context for one shell. */
+  /** The environment variable that selects a context for one shell. */
   public static final String VARIABLE = "MQ_CONTEXT";
 
   @Spec private CommandSpec command;

@@ -38,7 +38,10 @@ public record ContextFile(Path path) {
   private static final Set<PosixFilePermission> READ_BY_OTHERS =
       Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
 
-  /** Returns the file of the account; empty if the account has no home directory. */
+  /**
+   * Returns the contexts file below {@code XDG_CONFIG_HOME}, or else {@code $HOME/.config}; empty
+   * if neither variable is set.
+   */
   public static Optional<ContextFile> in(CommandEnvironment environment) {
     return environment
         .variable("XDG_CONFIG_HOME")

@@ -50,13 +50,14 @@ final class ContextOptions {
       description = "Each command reads the secret from the first line of this file")
   @Nullable Path secretFile;
 
-  /** Returns the context with these changes. */
+  /** Returns the existing context, or a new one, with these options applied. */
   ServerContext applyTo(String name, Optional<ServerContext> existing) {
     ServerContext old = existing.orElse(new ServerContext(name, "", null, null, null, null, null));
     String url = url(Objects.requireNonNullElse(server, old.server()));
     String newUser = changed(user, old.user());
     checkSecretOptions(newUser);
-    // A secret belongs to one user of one server, and must not be sent to another.
+    // Drop the saved secret if the server or the user changes, so that it is never sent to another
+    // server or for another user.
     boolean keepSecret =
         url.equals(old.server())
             && Objects.equals(newUser, old.user())
@@ -109,7 +110,10 @@ final class ContextOptions {
     }
   }
 
-  /** Checks an address. No error quotes the address, because it may contain a secret. */
+  /**
+   * Validates the server's URL, and removes trailing slashes. No error quotes the URL, because it
+   * may contain a secret.
+   */
   private static String url(String text) {
     String hint = "Use --server with a URL such as https://mq.bank.example:8080.";
     try {

@@ -24,7 +24,7 @@ public record SavedContexts(int version, @Nullable String current, List<ServerCo
     return contexts.stream().filter(context -> context.name().equals(name)).findFirst();
   }
 
-  /** Returns a context, or fails with the names of the existing ones. */
+  /** Returns the context with this name, or throws an error that lists the existing names. */
   public ServerContext require(String name) {
     List<String> names = contexts.stream().map(ServerContext::name).toList();
     return find(name)

@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads CSV with a header: each row describes a message, or becomes a JSON object as the body. */
+/**
+ * Reads CSV with a header: a row's columns are the fields of a message (body, keys and so on). With
+ * {@code --whole-record}, the whole row becomes the body, as a JSON object.
+ */
 final class CsvRecordParser implements RecordParser {
 
   private static final JsonMapper JSON = new JsonMapper();

@@ -20,7 +20,7 @@ final class CsvRows {
 
   private static final String SEPARATORS = ",;\t|";
 
-  /** The line with which a file tells Excel its separator. */
+  /** Matches a first line such as {@code sep=;}, which tells Excel the file's separator. */
   private static final Pattern DECLARATION = Pattern.compile("(?i)\"?sep=([^\"])\"?");
 
   private final InputText text;
@@ -60,7 +60,10 @@ final class CsvRows {
     return line.replaceAll("\"[^\"]*\"", "x");
   }
 
-  /** Whether the file was typed with a space after each separator. */
+  /**
+   * Whether every separator in the header is followed by a space, as in a hand-written file. The
+   * cells of such a file are trimmed.
+   */
   private static boolean isSpaced(String header, char separator) {
     return header.indexOf(separator) >= 0
         && header.replace(separator + " ", "").indexOf(separator) < 0;
@@ -77,7 +80,10 @@ final class CsvRows {
     return found.length == 0 ? Optional.empty() : Optional.of((char) found[0]);
   }
 
-  /** False if the first line has no separator and none was named. */
+  /**
+   * Whether a separator was given, declared or detected. False if the comma is only assumed,
+   * because the header has a single column.
+   */
   boolean knowsSeparator() {
     return knowsSeparator;
   }

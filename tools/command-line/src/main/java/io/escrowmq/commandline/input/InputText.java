@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputText extends Reader {
 
-  /** Enough for a body of 4 MiB in Base64, or with every second character escaped. */
+  /**
+   * The maximum number of characters in a record: enough for a body of 4 MiB in Base64, or with
+   * every second character escaped.
+   */
   static final int MAX_RECORD_LENGTH = 10_000_000;
 
   private static final int BUFFER_SIZE = 16 * 1024;
@@ -64,7 +67,10 @@ final class InputText extends Reader {
     return previous == '\n' || previous == '\r' ? line - 1 : line;
   }
 
-  /** Returns the next line that is not blank, without its end; null at the end of the input. */
+  /**
+   * Returns the next line that is not blank, without its line terminator; null at the end of the
+   * input.
+   */
   @Nullable String nextLine() {
     StringBuilder text = new StringBuilder();
     beginRecord();
@@ -82,7 +88,7 @@ final class InputText extends Reader {
     return isBlank(text) ? null : text.toString();
   }
 
-  /** Returns the number of the line that {@link #nextLine} has returned. */
+  /** Returns the number of the line that {@link #nextLine} returned last. */
   long returnedLine() {
     return recordLine;
   }

@@ -11,8 +11,9 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads JSON objects: one on each line, spread over several lines, or in one array. The first
- * object decides whether the objects describe messages or are bodies themselves.
+ * Reads JSON objects: one on each line, spread over several lines, or in one array. Either each
+ * object holds the fields of a message (body, keys and so on), or each object is itself a body; the
+ * first object determines which.
  */
 final class JsonLinesParser implements RecordParser {
 
@@ -25,7 +26,10 @@ final class JsonLinesParser implements RecordParser {
   private final Optional<String> keyField;
   private final JsonParser parser;
 
-  /** The text that the parser has read since the last record, and the offset of that text. */
+  /**
+   * The text that the parser has read since the last record, and the character offset in the input
+   * at which that text begins.
+   */
   private final StringBuilder unparsed = new StringBuilder();
 
   private long unparsedOffset;

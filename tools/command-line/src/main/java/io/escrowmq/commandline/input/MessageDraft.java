@@ -28,7 +28,10 @@ final class MessageDraft {
   private static final int MAX_BODY_BYTES = 4 << 20;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** Marks the deletion of a key in a compacted topic, which needs no body. */
+  /**
+   * The property that marks a message as the deletion of its key in a compacted topic. Such a
+   * message needs no body.
+   */
   private static final String TOMBSTONE = "TOMBSTONE";
 
   private final long line;
@@ -57,7 +60,10 @@ final class MessageDraft {
     return this;
   }
 
-  /** Sets the key in Kafka's sense, which serves for lookups and keeps messages in order. */
+  /**
+   * Sets both the lookup key and the ordering key, which together act like the key of a Kafka
+   * record.
+   */
   MessageDraft recordKey(String key) {
     if (InputText.isBlank(key)) {
       throw invalid("the key is empty", "Give every record a key.");
@@ -77,7 +83,10 @@ final class MessageDraft {
     }
   }
 
-  /** Adds the options' metadata, and validates the message. */
+  /**
+   * Adds the metadata from the command line ({@code --key}, {@code --tag} and so on), validates the
+   * message and returns it as JSON.
+   */
   InputMessage finish(String topic, MetadataOptions options) {
     checkOrigin(topic);
     keys.addAll(Objects.requireNonNullElse(options.keys, List.of()));

@@ -6,7 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for a message's metadata. With several messages, they apply to each. */
+/**
+ * The options for a message's metadata. If several messages are sent, the options apply to every
+ * message.
+ */
 public final class MetadataOptions {
 
   @Option(names = "--key", paramLabel = "KEY", description = "Repeatable")

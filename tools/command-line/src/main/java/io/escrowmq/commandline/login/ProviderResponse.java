@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The query parameters with which an OpenID provider sends a browser back; empty if absent. */
+/**
+ * The query parameters with which an OpenID provider redirects the browser after a login. An absent
+ * parameter is an empty string.
+ */
 record ProviderResponse(String state, String code, String error) {
 
   private static final ProviderResponse NONE = new ProviderResponse("", "", "");
@@ -32,7 +35,7 @@ record ProviderResponse(String state, String code, String error) {
         parameters.getOrDefault("error_description", parameters.getOrDefault("error", "")));
   }
 
-  /** Whether this is the response to the login with this state. */
+  /** Whether the response has the expected OAuth {@code state}, and a code or an error. */
   boolean answers(String expectedState) {
     return state.equals(expectedState) && !(code.isEmpty() && error.isEmpty());
   }

@@ -51,7 +51,10 @@ final class RedirectListener implements AutoCloseable {
     return "http://127.0.0.1:" + socket.getLocalPort() + "/";
   }
 
-  /** Waits for the first response with this state, from the browser or from the input. */
+  /**
+   * Waits for the provider's redirect with the given OAuth {@code state}, either from the browser
+   * or as a URL that the user pastes.
+   */
   ProviderResponse await(String state, InputStream pasted) {
     Thread.ofVirtual().start(() -> accept(state));
     Thread.ofPlatform().daemon().start(() -> readPasted(state, pasted));

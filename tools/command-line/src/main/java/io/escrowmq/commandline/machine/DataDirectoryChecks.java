@@ -26,7 +26,10 @@ public record DataDirectoryChecks(Path directory, Disk disk, TimeSource time) {
   private static final long SLOW_SYNC_MICROS = 10_000;
   private static final long MIN_FREE_BYTES = 2L << 30;
 
-  /** From this usage on, engines delete the oldest messages early and soon reject new ones. */
+  /**
+   * At or above this percentage of disk usage, engines delete the oldest messages early and soon
+   * reject new ones.
+   */
   private static final int FULL_PERCENT = 85;
 
   /** Checks the free space and the sync latency of the disk. */

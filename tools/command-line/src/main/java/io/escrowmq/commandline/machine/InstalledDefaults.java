@@ -17,7 +17,10 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 public record InstalledDefaults(@Nullable Path config) implements IDefaultValueProvider {
 
-  /** Returns the settings file that an installation's launcher names, or null. */
+  /**
+   * Returns the settings file named by {@code MQ_CONFIG}, which an installation's launcher script
+   * sets; null if the variable is unset.
+   */
   public static @Nullable Path settings() {
     String file = System.getenv("MQ_CONFIG");
     return file == null || file.isBlank() ? null : Path.of(file);
@@ -37,7 +40,8 @@ public record InstalledDefaults(@Nullable Path config) implements IDefaultValueP
   }
 
   /**
-   * Returns a settings file after checking it.
+   * Returns {@code file} after checking that it is readable and is a YAML or properties file.
+   * Returns null for null.
    *
    * @throws CliException if the file cannot be read
    */

@@ -20,7 +20,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Trusts two kinds of TLS server: a server that presents one of the given certificates, at any
- * address, and a server whose certificate is signed by one of them and matches its host name.
+ * address, and a server whose certificate is signed by one of those certificates and matches the
+ * server's host name.
  */
 public final class PinningTrustManager extends X509ExtendedTrustManager {
 

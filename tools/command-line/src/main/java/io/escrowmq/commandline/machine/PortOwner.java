@@ -19,7 +19,10 @@ public final class PortOwner {
 
   private PortOwner() {}
 
-  /** Describes the process, or at least its account. Empty if neither is known. */
+  /**
+   * Describes the process that listens on the port, or at least that process's account. Empty if
+   * neither is known.
+   */
   public static Optional<String> of(int port) {
     String wanted = String.format(Locale.ROOT, ":%04X", port);
     for (String table : List.of("tcp", "tcp6")) {

@@ -12,8 +12,8 @@ import tools.jackson.databind.util.RawValue;
 
 /**
  * Gathers messages into requests, and sends one request at a time, so that the messages stay in
- * order. The server stores each numbered message once, so every request can be repeated. Not
- * thread-safe.
+ * order. The server deduplicates by the run's idempotency key and each message's sequence number,
+ * so every request can be repeated. Not thread-safe.
  */
 final class BatchSender {
 
@@ -54,7 +54,10 @@ final class BatchSender {
     characters += message.json().length();
   }
 
-  /** Sends the gathered messages. The timeout for retries starts anew whenever some are stored. */
+  /**
+   * Sends the gathered messages. The retry timeout restarts after each request that stores at least
+   * one message.
+   */
   void flush() {
     while (!pending.isEmpty()) {
       int _ = retrier.call(this::sendPending, this::notice);

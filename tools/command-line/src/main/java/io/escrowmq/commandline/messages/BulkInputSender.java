@@ -99,7 +99,10 @@ final class BulkInputSender {
     }
   }
 
-  /** Reads the whole file once, so that a malformed file sends nothing. */
+  /**
+   * Validates the whole file and counts its messages before sending, so that nothing is sent from a
+   * malformed file.
+   */
   private void checkFile(Path path) {
     long size = Math.ceilDiv(path.toFile().length(), KIB);
     ProgressBar progress = progress("KiB checked");
@@ -145,7 +148,7 @@ final class BulkInputSender {
    * Reads the input from its beginning, and returns the number of its messages.
    *
    * @param target receives the messages that no earlier run has stored
-   * @param flush runs before the input is waited for, and before an error in the input is reported
+   * @param flush runs before a read that would block, and before an error in the input is reported
    * @param bytesRead receives the position in the input after each message
    */
   private long read(Consumer<PendingMessage> target, Runnable flush, LongConsumer bytesRead) {
@@ -204,8 +207,8 @@ final class BulkInputSender {
   }
 
   /**
-   * Returns a bar that displays nothing, because a visible bar would overwrite the line that the
-   * user is typing.
+   * Returns a progress bar that displays nothing, because a visible bar would overwrite the line
+   * that the user is typing.
    */
   private static ProgressBar noProgress() {
     return new ProgressBar(new PrintWriter(Writer.nullWriter()), TimeSource.system(), false, "");

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq message consume}. */
+/**
+ * {@code mq message consume}: reads a topic as a consumer group, and acknowledges each message
+ * after writing it to the output.
+ */
 @Command(
     name = "consume",
     description = {
@@ -122,7 +125,8 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   /**
-   * Releases the messages, and returns a phrase that tells the user when the group gets them again.
+   * Returns the unacknowledged messages to the broker for redelivery. The result is a phrase that
+   * tells the user when the group gets them again.
    */
   private String release(String broker, Map<String, Object> receipts) {
     try {

@@ -23,8 +23,9 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
   private static final JsonMapper JSON = new JsonMapper();
 
   /**
-   * A body that expands to more than this is printed in compressed form. The output can be sent
-   * again with {@code send}, and the server would refuse the body uncompressed.
+   * A compressed body that expands beyond this size is printed still compressed. Otherwise the
+   * output could not be sent again with {@code send}, because the server would refuse so large a
+   * body.
    */
   private static final int MAX_BODY_BYTES = 4 << 20;
 
@@ -43,7 +44,8 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
   /**
    * A message's body.
    *
-   * @param packed the compression that the bytes still have; empty for none
+   * @param packed the compression format of {@code bytes}, such as zlib; empty if they are not
+   *     compressed
    */
   private record Body(ByteBuffer bytes, String packed) {
 

@@ -12,22 +12,23 @@ import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads from every broker in turn until an option or Ctrl-C stops the command. Ctrl-C lets the
- * current batch finish, so that no written message stays unacknowledged.
+ * Reads from every broker in turn until {@code --limit}, {@code --exit-at-end}, {@code
+ * --idle-timeout} or Ctrl-C stops the command. Ctrl-C lets the current batch finish, so that no
+ * written message stays unacknowledged.
  */
 final class ReadLoop {
 
   private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Reads and writes one batch. */
+  /** Reads one batch of messages and writes it to the output. */
   interface BatchReader {
 
     /**
      * Reads from one broker.
      *
      * @param broker empty for the only broker, or for the broker that the options name
-     * @param max at least 1
+     * @param max the maximum number of messages to read; at least 1
      */
     Batch read(String broker, long max) throws IOException;
   }
@@ -98,7 +99,9 @@ final class ReadLoop {
         && Duration.ofNanos(nanos).compareTo(Duration.parse(options.idleTimeout)) >= 0;
   }
 
-  /** Returns whether every broker is at its end. */
+  /**
+   * Reads one batch from each broker. Returns true if no broker has further messages at the moment.
+   */
   private boolean readRound(BatchReader reader) throws IOException {
     boolean atEnd = true;
     try {
@@ -118,8 +121,8 @@ final class ReadLoop {
   }
 
   /**
-   * Returns the names of all brokers. Listing them needs a role that a consumer may lack, so a
-   * failure rethrows the original refusal, which also names the brokers.
+   * Returns the names of all brokers. Listing them needs a role that a consumer may lack, so on
+   * failure this method rethrows the BROKER_NEEDED error, whose text also names the brokers.
    */
   private List<String> allBrokers(CliException refusal) {
     try {

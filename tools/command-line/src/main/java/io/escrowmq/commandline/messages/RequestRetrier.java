@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
- * Repeats requests while the server restarts, fails over or throttles. A server that has never
- * answered is not retried, because its address is more likely wrong. Not thread-safe.
+ * Repeats requests while the server restarts, fails over or throttles. A failed connection is
+ * retried only if the server has answered before; otherwise the address is probably wrong. Not
+ * thread-safe.
  */
 final class RequestRetrier {
 

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  *
  * @param key the idempotency key of the run
  * @param stored the number of messages, counted from the first, that are stored
- * @param uncertain the number of the following messages that may be stored
+ * @param uncertain the number of messages after those that were sent without a result, and so may
+ *     or may not be stored
  * @param checksum the CRC32C of the topic, the broker and the stored messages, which detects a
  *     resume with different input
  */

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq message send}. */
+/** {@code mq message send}: sends one message, or the records of a file or of standard input. */
 @Command(
     name = "send",
     description = {
