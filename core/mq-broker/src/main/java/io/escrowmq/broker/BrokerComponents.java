@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and wires the broker's components, once. */
+/** Creates and wires the components of one broker. */
 final class BrokerComponents {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerComponents.class);

@@ -113,8 +113,8 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Shuts the workers down with a bounded wait, because the store may never respond, or may respond
-   * only to another server.
+   * Shuts the workers down. The wait is bounded, because a worker may be blocked on a store that
+   * never responds, or that another server has taken over.
    */
   private static void shutDownWorkers(ExecutorService workers) throws InterruptedException {
     workers.shutdown();
@@ -234,7 +234,10 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.core.topicManager();
   }
 
-  /** Returns the broker's view of the store, from which an archive uploads old messages. */
+  /**
+   * Returns the store including its blocks (old messages in table rows). An archive uploads from
+   * this store.
+   */
   public BlockStorage blocks() {
     return components.core.storage();
   }

@@ -21,7 +21,7 @@ import java.util.Map;
 /**
  * Handles the rewinds that the engine has recorded in the store. A rewind means that the store went
  * back to an earlier state and lost writes. This class fences the stream tasks, writes the loss to
- * the audit log, arms the {@link RewindGuard}, and deletes the records after a day.
+ * the audit log, arms the {@link RewindGuard}, and deletes the engine's rewind records after a day.
  */
 record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
 
@@ -41,7 +41,10 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
 
   private static final Author SERVER = Author.of("", "server");
 
-  /** Loads the rewinds, and handles the new ones. Must precede the loading of streams. Blocks. */
+  /**
+   * Loads the rewinds, and for each new rewind fences all stream tasks and writes audit records.
+   * Must be called before stream applications are loaded. Blocks.
+   */
   void load(String broker) {
     List<StoreRewind> rewinds =
         RewindRows.decode(TableScan.all(storage.tables(), RewindRows.TABLE));

@@ -61,8 +61,8 @@ public final class StoredAddresses {
   }
 
   /**
-   * Returns the broker's own address at the time it was last opened, or empty if it has never been
-   * opened.
+   * Returns the broker's own address as last stored by {@code write}, or empty if no address is
+   * stored.
    */
   public static Optional<InetSocketAddress> last(Tables tables) {
     return tables.get(TABLE, KEY).map(row -> parse(row.value().asUtf8().split("\n", 2)[0]));

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * int64 time, an int32 sequence number and the int32 id of this broker start. The time and the
  * sequence number count down from their maximum, so that the newest entry comes first. The value is
  * one JSON object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages
- * because a full store still accepts rows, together with the deletion that frees space.
+ * because a full store still accepts rows, so a deletion that frees space can be audited.
  * Thread-safe.
  */
 public final class StoredAuditLog implements AuditLog {
@@ -41,8 +41,8 @@ public final class StoredAuditLog implements AuditLog {
   public static final String TABLE = "audit";
 
   /**
-   * The maximum length of a before or after description. For a longer description, only its length
-   * is stored.
+   * The maximum length of the JSON that describes a resource before or after a change. For a longer
+   * description, only its length is stored.
    */
   static final int MAX_DESCRIPTION_CHARACTERS = 100_000;
 
@@ -85,7 +85,7 @@ public final class StoredAuditLog implements AuditLog {
     return record(Author.current(), action, subject, before, after);
   }
 
-  /** Returns the audit record of a change whose request names its author. */
+  /** Returns the audit record of a change by the given author instead of the current one. */
   public Mutation record(
       Author author, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     long nowMs = nowMs();

@@ -27,7 +27,8 @@ final class BlockCodec {
   }
 
   /**
-   * Returns the values of the rows. Positions are stored as 0, because they follow from offsets.
+   * Compresses the messages and splits the result into row values. Each message's position is
+   * stored as 0, because {@code decode} computes the position from the offset.
    */
   static List<Bytes> encode(List<Message> messages) {
     ByteBuffer plain = ByteBuffer.allocate(messages.stream().mapToInt(Message::size).sum());

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * @param id unique within the queue; a rewritten block gets a new id
  * @param bytes the uncompressed size of the messages
  * @param parts the number of rows with the compressed messages
- * @param keyHashes the {@link #hashOf} every key and unique id, 4 bytes each
+ * @param keyHashes the hashes ({@link #hashOf}) of all keys and unique keys, 4 bytes each
  */
 public record BlockHeader(
     long id,
@@ -41,7 +41,7 @@ public record BlockHeader(
 
   static final String TABLE = "block-headers";
 
-  /** A block ends with the message that takes it to this uncompressed size. */
+  /** A block is closed as soon as its uncompressed size reaches this number of bytes. */
   static final int TARGET_BYTES = 64 * 1024;
 
   private static final int VERSION = 1;

@@ -91,7 +91,10 @@ record BlockLog(MessageLog local, BlockQueueRegistry registry, BlockReader reade
     return local.bounds(queue).min() < ofEngine.min() ? bounds(queue) : blocks.extend(ofEngine);
   }
 
-  /** In a compacted queue, the result can be in the gap before the first message of that time. */
+  /**
+   * In a compacted queue, the result can be an offset without a message, in the gap before the
+   * first message stored at or after {@code timeMs}.
+   */
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
     long offset = local.offsetAt(queue, timeMs);

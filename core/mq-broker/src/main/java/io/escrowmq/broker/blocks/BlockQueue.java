@@ -94,7 +94,10 @@ public record BlockQueue(
     return startOffset + ((position - startOffset) & OFFSET_MASK);
   }
 
-  /** Returns the queue number in a position; -1 for a position of the engine. */
+  /**
+   * Extracts the queue's {@code number} from a position; returns -1 if the position refers to the
+   * engine's log instead of a block.
+   */
   static int numberOf(long position) {
     return position < FIRST_POSITION ? -1 : (int) ((position - FIRST_POSITION) >>> OFFSET_BITS);
   }

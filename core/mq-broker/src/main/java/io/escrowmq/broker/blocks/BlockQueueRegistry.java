@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link BlockQueue} of every queue that has or had blocks in memory. Thread-safe; only
- * the constructor reads the store.
+ * Caches the {@link BlockQueue} of every queue that has or had blocks. Thread-safe; only the
+ * constructor reads the store.
  */
 final class BlockQueueRegistry {
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /**
  * Reads blocks, and caches the most recent ones, because a consumer needs several pulls for one
  * block. Reads take no lock against rewrites: the data under a block id never changes, and a reader
- * that misses the data looks the offset up again. Thread-safe; reads the store.
+ * that finds the block deleted looks up the replacement block. Thread-safe; reads the store.
  */
 final class BlockReader {
 
@@ -38,7 +38,7 @@ final class BlockReader {
     return headersFrom(queue, offset, 1).stream().findFirst();
   }
 
-  /** Returns a page of headers, beginning with {@link #headerFrom}. */
+  /** Returns a page of headers, beginning with the header that {@link #headerFrom} returns. */
   List<BlockHeader> headersFrom(BlockQueue queue, long offset) {
     return headersFrom(queue, offset, HEADER_PAGE_SIZE);
   }

@@ -34,7 +34,7 @@ public final class BlockStorage extends DelegatingStorage {
   private final Map<QueueId, Object> writerLocks = new ConcurrentHashMap<>();
 
   /**
-   * The messages from a queue's first offset to the end of its blocks.
+   * Describes the part of a queue that is stored in blocks.
    *
    * @param compactedOffsets the number of offsets without a message
    * @param bytes the sum of the messages' uncompressed sizes
@@ -57,7 +57,7 @@ public final class BlockStorage extends DelegatingStorage {
   /**
    * Whether the engine still has the queue's first message. As in RocketMQ, a new group reads such
    * a queue from its beginning even if the group asks to start at the end. Blocks and the archive
-   * do not count, because the group could otherwise receive years of messages.
+   * do not count, because such a group could otherwise receive years of messages.
    */
   public boolean hasFirstMessageLocally(QueueId queue) {
     return engine.log().bounds(queue).min() == 0 && archive().localStartOffset(queue) == 0;

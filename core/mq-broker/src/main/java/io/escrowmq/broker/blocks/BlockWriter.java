@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 
 /**
  * Changes the blocks of one queue. Each batch replaces adjacent blocks and the queue's summary
- * atomically, so the queue is whole after a crash at any point. Valid only within {@link
+ * atomically, so the queue is consistent after a crash at any point. Valid only within {@link
  * BlockStorage#modify}; not thread-safe; waits for the store.
  */
 public final class BlockWriter {
@@ -78,8 +78,8 @@ public final class BlockWriter {
   }
 
   /**
-   * Copies the engine's messages from the end of the blocks up to an offset, as far as the engine
-   * has them.
+   * Copies the engine's messages from the end of the blocks into new blocks, up to {@code toOffset}
+   * or the end of the queue.
    *
    * @param toOffset exclusive
    * @param kept false for a message that is left out

@@ -9,8 +9,8 @@ import io.escrowmq.spi.storage.Tables;
  * The progress of compaction in one queue.
  *
  * @param cleanOffset below this offset, every key occurs at most once
- * @param tombstoneHorizon the tombstones below this offset are deleted, or a running round may be
- *     deleting them
+ * @param tombstoneHorizon the tombstones below this offset are deleted, or a running compaction may
+ *     be deleting them
  */
 public record CompactionOffsets(long cleanOffset, long tombstoneHorizon) {
 

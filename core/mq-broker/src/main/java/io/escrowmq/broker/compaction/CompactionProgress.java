@@ -29,7 +29,7 @@ record CompactionProgress(
   private static final int MAX_ROUNDS = 64;
 
   /**
-   * A round that found tombstones.
+   * A completed {@code CompactionRound}. Only rounds that found tombstones are stored.
    *
    * @param observedMs the end of the round, by the store's retention clock
    */
@@ -47,7 +47,10 @@ record CompactionProgress(
         .orElse(new CompactionProgress(keySource, 0, 0, List.of()));
   }
 
-  /** Moves the horizon past the rounds that had ended by the given time. */
+  /**
+   * Expires the tombstones of the rounds that had ended by the given time: drops those rounds and
+   * advances {@code tombstoneHorizon}.
+   */
   CompactionProgress expireTombstones(long observedMs) {
     int expired = (int) rounds.stream().takeWhile(it -> it.observedMs() <= observedMs).count();
     return expired == 0

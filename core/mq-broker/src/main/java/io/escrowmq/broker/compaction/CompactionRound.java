@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts a queue up to an offset: maps the keys of the dirty messages, removes older messages
- * with these keys from the blocks, and moves the surviving messages from the engine into blocks. An
- * interrupted round has removed only obsolete messages, and is repeated. Single-use.
+ * Compacts a queue up to an offset: maps each key of the dirty (not yet compacted) messages to its
+ * last offset, removes older messages with these keys from the blocks, and moves the surviving
+ * messages from the engine into blocks. An interrupted round has removed only obsolete messages,
+ * and is repeated. Single-use.
  */
 final class CompactionRound {
 
@@ -57,7 +58,8 @@ final class CompactionRound {
   }
 
   /**
-   * Maps the keys from the start of the range, until its end or until the map has the given size.
+   * Records the last offset of each key in the {@code dirty} range. Stops early when the map takes
+   * {@code maxMapBytes} of heap.
    */
   void mapKeys(QueueBounds dirty, long maxMapBytes) {
     endOffset = dirty.min();

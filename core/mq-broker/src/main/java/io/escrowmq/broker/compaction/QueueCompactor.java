@@ -23,8 +23,8 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
   private static final long SMALL_QUEUE_BYTES = 1 << 20;
 
   /**
-   * The longest time for which compaction is postponed because too few messages are uncompacted.
-   * The time counts from the end of the topic's minimum compaction lag.
+   * The longest time for which compaction is postponed because fewer than {@code MIN_DIRTY_PERCENT}
+   * of the messages are dirty. The time counts from the end of the topic's minimum compaction lag.
    */
   private static final Duration MAX_DELAY = Duration.ofHours(1);
 

@@ -136,7 +136,7 @@ public final class PullService implements ConsumeServices {
     return queues;
   }
 
-  /** Removes expired queue locks and the consume modes of idle groups. */
+  /** Removes expired queue locks, and forgets whether idle groups used pull or POP. */
   public void expire() {
     locks.expire();
     registry.consumers().modes().expire();

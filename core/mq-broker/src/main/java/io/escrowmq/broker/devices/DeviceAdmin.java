@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 
 /**
  * Serves operators' requests about device sessions and retained messages. Requests about sessions
- * go to the protocol that has registered its sessions; without such a protocol there are none.
- * Thread-safe; blocks.
+ * go to the protocol that has registered its sessions; without such a protocol there are no
+ * sessions. Thread-safe; blocks.
  */
 public final class DeviceAdmin implements DeviceDesk {
 
@@ -138,7 +138,7 @@ public final class DeviceAdmin implements DeviceDesk {
         .map(it -> new Retained(entry.path, entry.owner, it.bodyLength(), it.bornTimeMs()));
   }
 
-  /** Each batch of deletions has its own audit record. */
+  /** Deletes the matching retained messages in batches, each with its own audit record. */
   @Override
   public long deleteRetained(String filter) {
     DevicePaths.checkFilter(filter);

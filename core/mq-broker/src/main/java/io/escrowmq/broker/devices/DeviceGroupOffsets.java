@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Checks the group of a new shared subscription, and gives it its first offsets. Thread-safe. */
+/**
+ * Validates the consumer group of a new MQTT shared subscription, and commits the group's initial
+ * offsets. Thread-safe.
+ */
 final class DeviceGroupOffsets implements DeviceGroups {
   private final DeviceLog log;
   private final OffsetTable offsets;

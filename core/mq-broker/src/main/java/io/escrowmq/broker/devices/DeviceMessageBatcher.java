@@ -33,7 +33,8 @@ final class DeviceMessageBatcher {
   /**
    * The state of one device connection. When a write is refused, the refusal is recorded here
    * before any later write is submitted, so that the connection's later messages cannot overtake
-   * the refused one. The refused message's own stage fails too late for that purpose.
+   * the refused one. The refused message's {@code CompletionStage} fails too late to prevent
+   * overtaking.
    */
   static final class Sender {
     private volatile @Nullable BrokerException refusal;

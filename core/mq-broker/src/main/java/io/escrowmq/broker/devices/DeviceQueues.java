@@ -42,8 +42,8 @@ final class DeviceQueues implements DeviceLog {
     this.log = storage.log();
     this.topicManager = topicManager;
     this.settings = settings;
-    // The archive's retention applies only if the archive selects topics by default ("*"), because
-    // a session may read any topic.
+    // A session may read any topic, so the archive's retention counts only if the archive covers
+    // all topics by default ("*").
     this.retention = storage.archive().defaultPolicy("*", settings.retention().store()).maxAge();
   }
 

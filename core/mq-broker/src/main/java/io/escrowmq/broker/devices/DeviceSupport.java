@@ -79,10 +79,11 @@ public final class DeviceSupport {
   }
 
   /**
-   * Adds the rows that make a message from another site the retained message of its path. May
-   * block.
+   * Adds to {@code rows} the mutations that store a message from another site as the retained
+   * message of its path. May block.
    *
-   * @return must be called once after the write, with true only if the write took effect
+   * @return a callback that must be called once after the write, with true only if the write took
+   *     effect
    */
   public Consumer<Boolean> retain(
       Message message, String user, boolean mayExpire, List<Mutation> rows) {

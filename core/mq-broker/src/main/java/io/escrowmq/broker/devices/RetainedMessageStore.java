@@ -280,14 +280,20 @@ final class RetainedMessageStore implements RetainedMessages {
     return (int) deletions.stream().filter(BrokerExceptions::await).count();
   }
 
-  /** Advances the cursor by one block of the index, and resets the cursor after the last block. */
+  /**
+   * Returns the entries in the next block of the index that are due for an expiry check. Advances
+   * {@code expiryCursor}, and resets it after the last block.
+   */
   private synchronized List<RetainedPathIndex.PathEntry> nextDueEntries(long nowMs) {
     List<RetainedPathIndex.PathEntry> block = index.blockAfter(expiryCursor);
     expiryCursor = block.isEmpty() ? "" : block.getLast().path;
     return block.stream().filter(it -> it.expiryCheckMs <= nowMs).toList();
   }
 
-  /** Begins to delete the message if it has expired, or else notes the time of its expiry. */
+  /**
+   * Starts deleting the path's retained message if it has expired. Otherwise records the expiry
+   * time in the index entry.
+   */
   private Optional<CompletionStage<Boolean>> checkExpiry(
       RetainedPathIndex.PathEntry entry, long nowMs, ToLongFunction<Message> remainingMs) {
     int puts;
@@ -297,7 +303,8 @@ final class RetainedMessageStore implements RetainedMessages {
       }
       puts = entry.puts;
     }
-    // The version is read before the message, so that a newer message is never deleted.
+    // The row's version is read before the message, so that the precondition fails if a newer
+    // message replaces the expired one.
     Mutation unchanged = BrokerExceptions.translate(() -> tables.requireUnchanged(entry.path));
     long leftMs = find(entry.path).map(remainingMs::applyAsLong).orElse(Long.MAX_VALUE);
     if (leftMs <= 0) {

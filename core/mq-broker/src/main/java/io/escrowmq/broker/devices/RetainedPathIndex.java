@@ -97,7 +97,7 @@ final class RetainedPathIndex {
       }
     }
 
-    /** Returns the number of entries with a lower path. */
+    /** Returns the number of this block's entries that sort before the given path. */
     int rank(String path) {
       int low = 0;
       int high = entries.size();
@@ -188,7 +188,7 @@ final class RetainedPathIndex {
     return List.of();
   }
 
-  /** Returns the first entries after the given path that match the filter. */
+  /** Returns up to {@code limit} entries that match the filter and sort after {@code after}. */
   List<PathEntry> matching(String filter, String after, int limit) {
     String literal = DevicePaths.literalOf(filter);
     if (literal.equals(filter)) {
@@ -201,7 +201,10 @@ final class RetainedPathIndex {
     return scan(filter, prefix, start, limit);
   }
 
-  /** Searches the paths with a prefix, beginning at the given path. */
+  /**
+   * Returns up to {@code limit} entries that match the filter, searching the paths that begin with
+   * {@code prefix}, from {@code start} on.
+   */
   private List<PathEntry> scan(String filter, String prefix, String start, int limit) {
     long[] hashes = hashesOf(filter);
     List<PathEntry> found = new ArrayList<>();
@@ -224,7 +227,8 @@ final class RetainedPathIndex {
       Block block, int from, String filter, long wanted, List<PathEntry> found) {
     long[] signatures = block.signatures;
     int size = block.entries.size();
-    // Rejects most false positives of the Bloom filter without splitting their paths into levels.
+    // Comparing the filter's literal suffix rejects most false positives of the Bloom filter
+    // without splitting their paths into levels.
     String suffix =
         filter.endsWith(DevicePaths.ALL)
             ? ""

@@ -35,8 +35,8 @@ record RetainedTables(Tables tables) {
   }
 
   /**
-   * Returns the mutations that replace the path's message, including all parts that the entry may
-   * have.
+   * Returns the mutations that replace the path's message, and delete those of the {@code oldParts}
+   * additional rows that the new message does not need.
    */
   static List<Mutation> put(RetainedPathIndex.PathEntry entry, int oldParts, Message message) {
     Bytes key = Bytes.utf8(entry.path);

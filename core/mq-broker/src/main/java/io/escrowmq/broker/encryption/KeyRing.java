@@ -61,7 +61,7 @@ public record KeyRing(List<Entry> entries, Set<String> lost) {
   }
 
   /**
-   * Parses the lines of a key file. A repeated key counts where it occurs first.
+   * Parses the lines of a key file. If a key occurs on several lines, only the first line counts.
    *
    * @throws EncryptionKeyException if a line is invalid, or the file has no key or too many
    */
@@ -137,7 +137,7 @@ public record KeyRing(List<Entry> entries, Set<String> lost) {
     }
   }
 
-  /** Returns the entry that determines how secrets are stored. */
+  /** Returns the first entry: the key with which secrets are encrypted, or the plaintext marker. */
   public Entry active() {
     return entries.getFirst();
   }

@@ -59,8 +59,9 @@ record ExpressionEvaluator(PropertyValues values) {
   }
 
   /**
-   * Evaluates AND or OR. Returns the first result that is neither {@code ifAll} nor unknown;
-   * otherwise unknown if any condition is unknown, and {@code ifAll} if none is.
+   * Evaluates AND ({@code ifAll} is true) or OR ({@code ifAll} is false). Returns the first result
+   * that is neither {@code ifAll} nor unknown; otherwise unknown if any condition is unknown, and
+   * {@code ifAll} if none is.
    */
   private TruthValue evaluateJunction(List<Condition> conditions, TruthValue ifAll) {
     TruthValue result = ifAll;

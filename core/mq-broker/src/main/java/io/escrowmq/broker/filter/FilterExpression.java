@@ -26,8 +26,8 @@ sealed interface FilterExpression {
   /**
    * An integer.
    *
-   * @param wide true if the value does not fit in 32 bits; a string compared with it may then use
-   *     64 bits
+   * @param wide true if the value does not fit in 32 bits; a string compared with this integer is
+   *     then parsed as a 64-bit integer
    * @param signed true if the literal has a leading minus sign
    */
   record IntegerValue(long value, boolean wide, boolean signed)
@@ -49,7 +49,10 @@ sealed interface FilterExpression {
   /** The literals TRUE, FALSE and NULL. */
   record BooleanLiteral(TruthValue truthValue) implements Condition {}
 
-  /** A property used as a condition. A string never evaluates to true. */
+  /**
+   * A bare property used as a condition: unknown if the property is missing, and otherwise false,
+   * even if its value is "true".
+   */
   record PropertyCondition(Property property) implements Condition {}
 
   record Not(Condition condition) implements Condition {}

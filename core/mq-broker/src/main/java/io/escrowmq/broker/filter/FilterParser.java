@@ -107,8 +107,8 @@ final class FilterParser {
   }
 
   /**
-   * Parses operands joined by the given keyword. If the keyword does not follow the first operand,
-   * returns that operand.
+   * Parses operands joined by the keyword {@code word}. Returns a single operand unchanged, without
+   * calling {@code join}.
    */
   private FilterExpression joined(
       String word,

@@ -19,8 +19,8 @@ final class NumericComparison {
   private static final int RADIX = 10;
 
   /**
-   * The result of {@link #parseNegated} for an invalid number. The value is positive, because a
-   * valid result is never positive.
+   * The result of {@link #parseNegated} for an invalid number. A valid result is zero or negative,
+   * so it cannot be confused with this value.
    */
   private static final long NO_NUMBER = 1;
 
@@ -79,7 +79,8 @@ final class NumericComparison {
 
   /**
    * Parses the digits as a negative number, because the negative range is larger than the positive
-   * range by one. Returns {@link #NO_NUMBER} if they are invalid or out of range.
+   * range by one. Returns {@link #NO_NUMBER} if the digits are invalid or the result is below
+   * {@code limit}.
    */
   private static long parseNegated(String text, int start, long limit) {
     if (start == text.length()) {

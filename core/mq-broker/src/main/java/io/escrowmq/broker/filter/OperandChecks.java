@@ -78,7 +78,7 @@ final class OperandChecks {
     }
   }
 
-  /** Rejects BETWEEN with constant bounds that form an empty range. */
+  /** Rejects BETWEEN if both bounds are unsigned number literals and form an empty range. */
   static void checkBounds(FilterExpression low, FilterExpression high, int at) {
     if (isUnsigned(low)
         && isUnsigned(high)

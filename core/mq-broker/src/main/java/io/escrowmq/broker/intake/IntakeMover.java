@@ -46,7 +46,10 @@ public final class IntakeMover implements Runnable {
   private static final Duration POSTPONE_DELAY = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** A poll that finds this many rows indicates a rate above 1,000 rows per second. */
+  /**
+   * A poll that finds at least this many rows switches to {@code HIGH_RATE_POLL_INTERVAL}. At the
+   * normal interval, this count means over 1,000 rows per second.
+   */
   private static final int HIGH_RATE_ROWS = 6;
 
   /**

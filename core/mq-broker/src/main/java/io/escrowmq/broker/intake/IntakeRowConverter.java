@@ -46,7 +46,8 @@ public record IntakeRowConverter(
   public record PlannedRow(IntakeRow row, AdmittedMessage.MessageWrite write) {}
 
   /**
-   * Determines the destination of a row. Creates the topic if the settings allow it, which blocks.
+   * Validates a row and converts it into the write of a message. Blocks while creating a missing
+   * topic, if the settings allow automatic creation.
    *
    * @param source the id of the row's source table
    * @throws BrokerException if the row cannot be sent: permanently if the code's kind is {@link
@@ -64,10 +65,10 @@ public record IntakeRowConverter(
   }
 
   /**
-   * Returns the unique key of a row, the same value that {@code escrowmq_send} returns to the
-   * application. The key includes the enqueue time because row ids can be reused (see {@link
-   * io.escrowmq.spi.storage.MovedRows}), and consumers would then mistake a new message for a
-   * duplicate.
+   * Returns the unique key of a row, the same value that the SQL function {@code escrowmq_send}
+   * returns to the application. The key includes the enqueue time because row ids can be reused
+   * (see {@link io.escrowmq.spi.storage.MovedRows}), and consumers would then mistake a new message
+   * for a duplicate.
    */
   public static String uniqueKey(long source, IntakeRow row) {
     long number = row.enqueuedAtMs() << ID_BITS | row.id() & (1L << ID_BITS) - 1;
@@ -105,8 +106,8 @@ public record IntakeRowConverter(
   }
 
   /**
-   * Rejects a delivery time that is a number in the wrong unit. A value that is not a number is
-   * rejected later, by message admission.
+   * Rejects a numeric delivery time that is not plausible as epoch milliseconds. A value that is
+   * not a number is rejected later, by message admission.
    */
   private static void checkDeliveryTime(String ms) {
     if (ms.matches("\\+?\\d{1,18}")) {

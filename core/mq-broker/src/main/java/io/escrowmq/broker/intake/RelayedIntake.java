@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last
  * batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code
- * store} holds a random name that is generated once.
+ * store} holds the store's random name, which is generated once.
  */
 public final class RelayedIntake implements StoreIntake {
 

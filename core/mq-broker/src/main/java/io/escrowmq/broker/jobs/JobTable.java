@@ -42,7 +42,7 @@ public final class JobTable implements JobAdmin {
   private final Map<String, StoredJob> jobs = new ConcurrentSkipListMap<>();
   private final Map<String, JobLogin> logins = new ConcurrentHashMap<>();
 
-  /** A principal with the values from which it was derived. */
+  /** A job's cached principal, valid while the job and its owner are unchanged. */
   private record JobLogin(StoredJob job, Principal owner, Principal principal) {}
 
   /** Loads all jobs. Blocks. */

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lists delayed messages in order of delivery time. A scan for the messages of one topic is
- * time-limited and continues on the next page. Blocks.
+ * Lists delayed messages in order of delivery time. A scan stops after {@code MAX_SCAN_NANOS}, and
+ * returns a cursor from which the next request continues. Blocks.
  */
 record DelayedMessageLister(Escrow escrow, TimeSource time) {
 

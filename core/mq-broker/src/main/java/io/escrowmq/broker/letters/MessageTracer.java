@@ -168,7 +168,10 @@ record MessageTracer(
     return MessageOrigin.of(copy).orElse(topic).equals(topic);
   }
 
-  /** Returns the next retry if it is still held until its delivery time. */
+  /**
+   * Returns the retry that follows the delivery of {@code last}, if that retry is still held,
+   * waiting for its delivery time.
+   */
   private Optional<HeldMessage> pendingRetry(String group, Message last) {
     String retry = TopicNames.retryOf(group);
     Escrow escrow = readContext.storage().escrow();

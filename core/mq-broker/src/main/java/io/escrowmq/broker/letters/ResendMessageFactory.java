@@ -49,8 +49,8 @@ record ResendMessageFactory(MessageLog log, TopicManager topicManager, SendReque
       text = MessageProperties.remove(text, MessageProperties.RETRY_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID);
     } else if (hasSeveralOrigins(deadLetter)) {
-      // The group consumed the message from another group's dead-letter topic, so keep its original
-      // topic.
+      // The group consumed the message from another group's dead-letter topic. Restore the property
+      // that names the message's original topic, which was removed above.
       String first = MessageOrigin.of(deadLetter).orElseThrow();
       text = MessageProperties.set(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, first);
     }

@@ -41,8 +41,8 @@ final class ResendRows {
   private static final int HEADER_BYTES = 1 + Long.BYTES + 1;
 
   /**
-   * The maximum average gap between offsets that are read with one scan. Below this gap, reading
-   * the rows in between costs less than separate lookups.
+   * If the requested offsets are on average closer together than this, {@code find} uses one scan,
+   * because reading the rows in between costs less than separate lookups.
    */
   private static final int MAX_AVERAGE_SCAN_GAP = 8;
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
 
   /**
-   * The maximum number of dead letters that are read to check whether they were resolved by a tool
-   * that records no resend.
+   * The maximum number of dead letters that are checked with {@code isResolved}. That check detects
+   * resends by tools that write no resend record.
    */
   private static final int MAX_INSPECTED = 20;
 

@@ -24,7 +24,10 @@ import java.util.Map;
  */
 final class BatchAssembler {
 
-  /** A retained message needs two rows at the receiver in addition to its append. */
+  /**
+   * A retained MQTT message counts as three messages against the batch's limit, because the
+   * receiver writes two rows in addition to the append.
+   */
   private static final int RETAINED_MUTATIONS = 3;
 
   private final LinkDependencies dependencies;
@@ -118,8 +121,8 @@ final class BatchAssembler {
   }
 
   /**
-   * Keeps each record batch that can be copied to the other site as a whole, and unpacks the
-   * others.
+   * Returns the records to copy. A record batch stays whole unless it begins before {@code start},
+   * must be filtered, or exceeds the queue's share of bytes; then it is unpacked.
    */
   private List<Message> candidates(
       List<Message> stored, long start, MessageFilter filter, ReadLimits share) {

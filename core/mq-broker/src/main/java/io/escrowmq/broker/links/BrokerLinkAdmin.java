@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Serves operators' requests about links. A repair command for the site that opens the connection
- * is sent in the response to that site's next report.
+ * Serves operators' requests about links. If a skip or resume command concerns a queue that is
+ * stopped at a site that connects to this broker, the command is sent in the response to that
+ * site's next report.
  */
 record BrokerLinkAdmin(
     LinkDependencies dependencies, SiteRegistry sites, LinkInspector inspector, String ownSite)

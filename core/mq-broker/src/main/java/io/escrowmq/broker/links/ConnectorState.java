@@ -23,13 +23,16 @@ public interface ConnectorState {
     return 0;
   }
 
-  /** Returns the queues of a RocketMQ cluster, whose positions the connector tracks itself. */
+  /**
+   * Returns the status of the source queues if the source is a RocketMQ cluster; otherwise empty.
+   * For such a source, the connector tracks the positions.
+   */
   default List<LinkStatus.QueueStatus> queues() {
     return List.of();
   }
 
   /**
-   * Waits until the messages that a RocketMQ topic has now are copied.
+   * Waits until all messages that a RocketMQ topic has at the time of the call are copied.
    *
    * @return false if the connector does not copy this topic from RocketMQ
    */

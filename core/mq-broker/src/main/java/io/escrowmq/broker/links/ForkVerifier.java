@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 
 /**
  * Verifies that a restarted source has lost only the end of a queue, by checking that the receiver
- * has the source's last message before the fork offset (the queue's end at the restart). A source
- * that was resumed from a memory snapshot also has new messages below the fork offset, and a link
- * that resumed at that offset would omit them.
+ * has the source's last message before the fork offset (the queue's end at the restart). The check
+ * detects a source that was resumed from a memory snapshot: such a source has uncopied messages
+ * below the fork offset, which a link that resumed there would skip.
  */
 record ForkVerifier(LinkDependencies dependencies) {
 

@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the messages of one batch and collects their mutations. A message that is refused stops
- * only its queue. For use by one request.
+ * Validates the messages of one batch from another site, and collects their mutations for one
+ * write. A refused message stops the copying of its own queue only. For use by one request.
  */
 final class InboundWrite implements AutoCloseable {
 
@@ -70,7 +70,8 @@ final class InboundWrite implements AutoCloseable {
   private boolean stored;
 
   /**
-   * The offset of the record that is being admitted, and the record before it in the same queue.
+   * The source offset of the record that is being admitted. {@code lastAdded} is the preceding
+   * record of the same queue.
    */
   private long offset;
 
@@ -127,7 +128,10 @@ final class InboundWrite implements AutoCloseable {
         offset, lastAdded == null ? position.last() : MessageFingerprint.of(lastAdded));
   }
 
-  /** Returns false if the write is full. */
+  /**
+   * Adds a message or record batch. Returns false if the write is full, or has waited too long for
+   * quota, before all of the record is added.
+   */
   private boolean addRecord(Message record, LinkPosition.Target target) {
     offset = record.queueOffset();
     if (mutations.size() >= MAX_MUTATIONS
@@ -162,7 +166,8 @@ final class InboundWrite implements AutoCloseable {
     Message message =
         admission.admit(request(received, target, properties), topic, SendOrigin.LINK).encode();
     if (LinkProperties.isRetained(properties)) {
-      // The store time lets the retained copy expire by this server's clock.
+      // The retained copy gets the current time as its store time, so that the copy expires by this
+      // server's clock.
       retainedCallbacks.add(
           dependencies
               .devices()

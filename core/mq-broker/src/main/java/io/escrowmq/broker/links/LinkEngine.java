@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinkEngine {
 
-  /** The name of a site whose settings give none. */
+  /** The site name of a server that does not set {@code escrowmq.site}. */
   public static final String DEFAULT_SITE = "centre";
 
   private static final long DISK_SAMPLE_INTERVAL_MS = 5_000;
@@ -72,8 +72,10 @@ public final class LinkEngine {
   /**
    * Applies the server's settings. Call once, before protocols start.
    *
-   * @param outboundTopics by receiving site; retention keeps their messages until they are copied
-   * @param inboundTopics the targets of inbound messages. Missing topics of both kinds are created
+   * @param outboundTopics the topics to copy, by receiving site; retention keeps their messages
+   *     until they are copied
+   * @param inboundTopics the topics that receive copied messages. Missing inbound and outbound
+   *     topics are created
    */
   public void configure(
       String site,
@@ -143,7 +145,10 @@ public final class LinkEngine {
     return server;
   }
 
-  /** Records the response to a report, and carries out its commands. */
+  /**
+   * Records the report that the other site returned for this broker's report, and executes the skip
+   * and resume commands in it.
+   */
   public void onReportResponse(SiteReport response) {
     LinkedSite site = sites.ensure(response.site());
     site.onReport(response);

@@ -18,7 +18,10 @@ public final class LinkFilters {
 
   private LinkFilters() {}
 
-  /** Returns a tag subscription for words that are separated by {@code ||}, and otherwise SQL92. */
+  /**
+   * Converts a link's filter into a subscription: of type TAG if the filter consists of words
+   * separated by {@code ||}, and otherwise of type SQL92.
+   */
   public static Subscription subscription(String topic, String filter) {
     String text = filter.isBlank() ? Subscription.ALL : filter.strip();
     return new Subscription(
@@ -43,7 +46,8 @@ public final class LinkFilters {
   }
 
   /**
-   * Rejects tags with separators or wildcards, which would match nothing and omit every message.
+   * Rejects a tag filter with commas, semicolons or wildcards. Tags are compared literally, so the
+   * link would silently copy no message.
    */
   public static void rejectTagPatterns(String expression) {
     if (TAGS.matcher(expression.strip()).matches()

@@ -131,7 +131,10 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
         .orElse(0L);
   }
 
-  /** Returns the problems of both sides. Served from memory. */
+  /**
+   * Returns the link's problems that this broker has found or the other site has reported. Served
+   * from memory.
+   */
   List<Problem> problems(LinkedSite site) {
     List<Problem> problems = new ArrayList<>();
     boolean expected = site.lastContactMs() > 0 || site.connector().isPresent();

@@ -10,7 +10,10 @@ import java.util.Optional;
 /** Reads and changes the message properties that concern links. Stateless. */
 final class LinkProperties {
 
-  /** Flags in the second byte of a device envelope; see {@code docs/formats/devices.md}. */
+  /**
+   * Flags in the second byte of the Base64 property {@code PropertyNames.DEVICE}; see {@code
+   * docs/formats/devices.md}.
+   */
   private static final int RETAIN = 0x04;
 
   private static final int HAS_EXPIRY = 0x10;

@@ -145,7 +145,10 @@ final class LinkReceiver {
     return positions;
   }
 
-  /** Whether the source has lost copied messages, or this broker has lost its position. */
+  /**
+   * Whether the source has lost messages that were already copied, or this broker has lost its
+   * position in the queue.
+   */
   private static boolean isReset(
       @Nullable LinkPosition old, @Nullable LinkPosition now, SourceQueue queue) {
     if (now == null) {
@@ -226,9 +229,10 @@ final class LinkReceiver {
   }
 
   /**
-   * Resumes copying at a store time of the source. If a source was recently refused because of a
-   * conflicting history, accepts that source and resumes all queues; otherwise resumes only the
-   * diverged queues. Returns false if there is nothing to resume.
+   * Resumes copying at the first message that the source stored at or after {@code fromMs}. If a
+   * source was recently refused because of a conflicting history, accepts that source and resumes
+   * all queues; otherwise resumes only the diverged queues. Returns false if there is nothing to
+   * resume.
    */
   synchronized boolean resume(long fromMs) {
     PositionStore.Snapshot before = store.current();

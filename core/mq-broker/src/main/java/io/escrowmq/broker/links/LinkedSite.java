@@ -52,7 +52,8 @@ final class LinkedSite {
   }
 
   /**
-   * Whether operators see the site. False after the site was removed and only its positions remain.
+   * Whether the site appears in the list of links. False for a removed site whose positions are
+   * still stored.
    */
   boolean isListed() {
     return listed || connector != null;
@@ -151,7 +152,9 @@ final class LinkedSite {
     }
   }
 
-  /** Keeps a command in memory until that broker of the site reports. */
+  /**
+   * Keeps a command in memory, to be returned in the response to the given broker's next report.
+   */
   void sendLater(String broker, SiteReport.RepairCommand command) {
     pendingCommands.merge(
         broker,

@@ -10,7 +10,8 @@ import io.escrowmq.spi.storage.TableRow;
  * the first position.
  *
  * @param next the next offset to copy
- * @param alignedUntil the offsets below this one are the same in both queues
+ * @param alignedUntil below this offset, a message has the same offset in the source and target
+ *     queues
  * @param missed the number of messages that RocketMQ deleted before they were copied
  */
 public record MigratedQueue(
@@ -53,7 +54,7 @@ public record MigratedQueue(
         in.number());
   }
 
-  /** Returns the queue as its RocketMQ broker numbers it. */
+  /** Returns the source queue, with its queue number on the RocketMQ broker. */
   public QueueId source() {
     return new QueueId(target.topic(), sourceQueue);
   }

@@ -49,7 +49,8 @@ public final class MigrationReceiver {
   }
 
   /**
-   * Appends messages and stores the position in one write, unless the position has changed.
+   * Appends messages and stores the position in one write. Does nothing if the stored position
+   * differs from {@code from}.
    *
    * @param messages the source's messages from {@code from.next()} to {@code next}
    * @param storeHost the address of this broker
@@ -104,8 +105,8 @@ public final class MigrationReceiver {
   }
 
   /**
-   * Advances a group's offset to the group's offset in RocketMQ, but not beyond the range in which
-   * both queues have the same offsets.
+   * Advances a group's offset on this broker to the group's offset in RocketMQ, but not beyond
+   * {@code alignedUntil}, after which the offsets of the two queues may differ.
    */
   public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
     long offset = Math.min(sourceOffset, queue.alignedUntil());

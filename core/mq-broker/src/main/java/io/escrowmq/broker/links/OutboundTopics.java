@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * The topics that other sites read from this broker. A site's positions are mirrored as the offsets
- * of its consumer group, so lag and the rules for a full disk apply to links too. Thread-safe.
+ * of its consumer group, so that a link has a lag like any group, and the rules for deleting unread
+ * messages on a full disk apply to links too. Thread-safe.
  */
 final class OutboundTopics {
 
@@ -218,7 +219,7 @@ final class OutboundTopics {
 
   /**
    * Unlinks a site's topics and deletes the site's consumer group. Unless {@code forget} is set,
-   * the topics are still included in the incarnation records.
+   * {@code IncarnationLog} continues to record the topics' end offsets at each start.
    */
   void remove(String site, boolean forget) {
     replace(site, List.of(), false);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /**
  * Stores and caches how far this broker has copied the queues of one source broker. Every write
  * requires and renews the version of the session row, so a write whose outcome was unknown cannot
- * be applied twice. Writers must hold one lock; {@link #lastKnown} needs none.
+ * be applied twice. Callers must serialize all calls except {@link #lastKnown}.
  */
 final class PositionStore {
 
@@ -54,7 +54,8 @@ final class PositionStore {
   }
 
   private Snapshot load() {
-    // The session row is read first, so that a concurrent write makes its version obsolete.
+    // The session row is read first, so that a write between these reads leaves the snapshot with
+    // an obsolete version, and the next write fails its precondition.
     Optional<TableRow> session = dependencies.row(SESSIONS_TABLE, key);
     Map<QueueId, LinkPosition> positions = new TreeMap<>();
     for (TableRow row : dependencies.rows(POSITIONS_TABLE, key + "@")) {

@@ -8,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects groups that read one topic both by POP and by queue. The two modes do not know each
- * other's messages in flight, so such a group handles many messages twice. Heartbeats cannot tell
- * the mode, because the broker chooses it for official push consumers. Thread-safe; never blocks.
+ * Detects groups that read one topic both by POP and by pull. Each mode ignores the messages that
+ * are in flight in the other mode, so such a group handles many messages twice. Heartbeats do not
+ * show the mode, because the broker chooses the mode for official push consumers. Thread-safe;
+ * never blocks.
  */
 public final class ConsumeModeTracker {
 

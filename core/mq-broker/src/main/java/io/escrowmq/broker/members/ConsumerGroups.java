@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroups {
 
   /**
-   * The minimum age of an established member. A newer member may still be waiting for its heartbeat
-   * response.
+   * A member counts as established, and is notified of changes at once, this long after it joined.
+   * A newer member may still be waiting for its heartbeat response.
    */
   private static final long MIN_ESTABLISHED_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

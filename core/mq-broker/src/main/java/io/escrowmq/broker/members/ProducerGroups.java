@@ -44,8 +44,8 @@ public final class ProducerGroups implements CheckChannel {
    * @param checkBacksPerConnection the maximum number of check-backs per second to one client on
    *     one connection
    * @param authority determines which producers may see the message in a check-back
-   * @param sagaTopics returns the topics that a saga start names, on which a producer needs the
-   *     same permission as on the message's own topic; empty for other messages
+   * @param sagaTopics for a message that starts a saga, returns the topics to which the saga sends;
+   *     otherwise empty. A producer needs permission for those topics too
    */
   public ProducerGroups(
       TimeSource time,

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class QueueHandovers implements QueueHandover {
 
   /**
-   * The maximum wait for the previous owner, measured from the membership change. A 5.x client that
-   * has just rebalanced waits up to one second before it rebalances again, and all clients time out
-   * a request after five seconds.
+   * The maximum time that a queue's new owner waits for the previous owner's commit, measured from
+   * the membership change. A 5.x client that has just rebalanced waits up to one second before it
+   * rebalances again, and all clients time out a request after five seconds.
    */
   public static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -117,7 +117,7 @@ public final class QueueHandovers implements QueueHandover {
   /**
    * Records a pull, which makes the client the queue's owner.
    *
-   * @return false if the client has just released the queue or another member owned it. The
+   * @return false if the client has just released the queue or another member owned the queue. The
    *     client's final commit may then have overtaken the pull, so the offset that the pull carries
    *     must be ignored
    */

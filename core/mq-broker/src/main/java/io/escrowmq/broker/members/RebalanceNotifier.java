@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Notifies consumer groups of membership changes. The first change after a quiet period is sent
- * immediately to the established members, because the new member gets no queues until they
- * rebalance. Further changes are debounced and sent to all members together. A client that is
- * notified of every new member, or of its own join while its heartbeat is in flight, rebalances
- * with a subscription that the broker has not received, and stalls until its next heartbeat
- * (observed in push client 5.5.0: {@code RebalancePushImpl.messageQueueChanged}). Thread-safe.
+ * immediately to the other members, except those that have just joined, because a new member gets
+ * no queues until the others rebalance. Further changes are debounced and sent to all members
+ * together. The reason is that a client that is notified of every new member, or of its own join
+ * while its heartbeat is in flight, rebalances with a subscription that the broker has not
+ * received, and stalls until its next heartbeat (observed in push client 5.5.0: {@code
+ * RebalancePushImpl.messageQueueChanged}). Thread-safe.
  */
 public final class RebalanceNotifier {
 
@@ -85,8 +86,8 @@ public final class RebalanceNotifier {
   /**
    * Called when a member joins, leaves or changes its subscriptions.
    *
-   * @param alone whether the group has no other member, in which case the next change is treated as
-   *     a first change
+   * @param alone whether the group has no other member, in which case the next change is also sent
+   *     immediately
    */
   void changed(String group, ClientEndpoint member, boolean alone) {
     long now = runtime.time().nanos();

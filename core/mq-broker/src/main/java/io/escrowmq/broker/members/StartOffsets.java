@@ -15,8 +15,8 @@ import io.escrowmq.spi.storage.QueueId;
  * Stores the start offsets of a new group that consumes only new messages. A client without an
  * offset starts at the current end of the queue. If that client restarted before its first commit,
  * it would start at the new end and skip messages. This class stores the end offset once, at the
- * first heartbeat. Queues from which no message has been deleted need no start offset, because
- * groups start there at 0.
+ * first heartbeat. Queues from which no message has been deleted need no start offset, because a
+ * group without an offset reads such a queue from offset 0.
  */
 public record StartOffsets(
     BlockStorage storage, ReadChecks checks, OffsetTable offsets, RewindGuard rewindGuard) {

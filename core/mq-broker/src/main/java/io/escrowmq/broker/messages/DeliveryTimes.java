@@ -53,7 +53,8 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
    * no delay.
    */
   public OptionalLong delayMs(PropertyScan scan) {
-    // The base time is arbitrary, because only relative delays are evaluated.
+    // Compute the delivery time as if the current time were 1, then subtract 1. Any base time would
+    // do, because only relative delays are evaluated.
     long atMs = scan.deliverAtMs != null && !hasRelativeDelay(scan) ? NOW : of(scan, 1);
     return atMs == NOW ? OptionalLong.empty() : OptionalLong.of(atMs - 1);
   }
@@ -63,7 +64,7 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
     return level || scan.delaySeconds != null || scan.delayMs != null;
   }
 
-  /** Returns the delivery time for a delay level, or {@link #NOW}. */
+  /** Returns the delivery time for a delay level, or {@link #NOW} if the level has no delay. */
   public long ofLevel(int level, long nowMs) {
     long delayMs = levels.delayMs(level);
     return delayMs == 0 ? NOW : nowMs + delayMs;

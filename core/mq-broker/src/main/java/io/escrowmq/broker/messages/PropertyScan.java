@@ -5,9 +5,9 @@ import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties that the send path needs, extracted from the text form in one pass and without a
- * map. If a name is repeated, the last value wins. A field is null if the message lacks the
- * property.
+ * The properties that the send path needs, extracted from a message's properties text in one pass
+ * and without a map. If a name is repeated, the last value wins. A field is null if the message
+ * lacks the property.
  */
 public final class PropertyScan {
 
@@ -77,8 +77,8 @@ public final class PropertyScan {
   }
 
   /**
-   * Whether the message is forwarded and still carries the half-message property, which no longer
-   * applies.
+   * Whether the message is forwarded and still carries the half-message property TRAN_MSG from its
+   * original send. That property must be ignored.
    */
   boolean isForwarded() {
     return (flags & FORWARDED) != 0;

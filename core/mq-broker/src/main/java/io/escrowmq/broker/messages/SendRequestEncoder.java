@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/** Encodes send requests as messages in the canonical layout. Thread-safe. */
+/** Encodes send requests as messages in the stored format ({@code MessageFormat}). Thread-safe. */
 public record SendRequestEncoder(Supplier<BrokerIdentity> identity) {
 
   /** Returns the address that becomes part of message ids. */
@@ -42,12 +42,18 @@ public record SendRequestEncoder(Supplier<BrokerIdentity> identity) {
         .reconsumeTimes(request.reconsumeTimes());
   }
 
-  /** Returns the request with a copy of its body, which stays valid after the call has returned. */
+  /**
+   * Returns the request with a copy of its body. The original buffer is valid only until the send
+   * call returns.
+   */
   public static SendRequest withCopiedBody(SendRequest request) {
     return request.toBuilder().contents(request.propertiesText(), copyOf(request.body())).build();
   }
 
-  /** Returns the entry with a copy of its body, which stays valid after the call has returned. */
+  /**
+   * Returns the entry with a copy of its body. The original buffer is valid only until the send
+   * call returns.
+   */
   public static BatchSendRequest.Entry withCopiedBody(BatchSendRequest.Entry entry) {
     return new BatchSendRequest.Entry(entry.flag(), entry.propertiesText(), copyOf(entry.body()));
   }

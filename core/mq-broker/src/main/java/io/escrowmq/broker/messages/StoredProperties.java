@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the properties text that is stored: the producer's own bytes, followed by the properties
- * that the server adds (UNIQ_KEY if absent, CLUSTER, MSG_REGION, TRACE_ON). POP_CK and an obsolete
- * TRAN_MSG are removed.
+ * that the server adds (UNIQ_KEY if absent, CLUSTER, MSG_REGION, TRACE_ON). POP_CK is removed, and
+ * so is the TRAN_MSG of a message that a consumer forwards.
  */
 public final class StoredProperties {
 

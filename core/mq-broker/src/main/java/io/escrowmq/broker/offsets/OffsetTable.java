@@ -160,7 +160,10 @@ public final class OffsetTable implements AutoCloseable {
     }
   }
 
-  /** Returns the newest offset. May read the store. */
+  /**
+   * Returns the group's latest committed offset in the queue, even if it is not written yet. May
+   * read the store.
+   */
   public OptionalLong find(String group, QueueId queue) {
     Key key = new Key(group, queue);
     synchronized (lock) {
@@ -179,7 +182,10 @@ public final class OffsetTable implements AutoCloseable {
         .orElse(OptionalLong.empty());
   }
 
-  /** Returns the newest offset, after flushing it to the store if necessary. May block. */
+  /**
+   * Returns the group's latest committed offset in the queue, after flushing it to the store if
+   * necessary. May block.
+   */
   public OptionalLong findFlushed(String group, QueueId queue) {
     Key key = new Key(group, queue);
     boolean pending;

@@ -22,9 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RewindGuard {
 
   /**
-   * The period after the broker's start in which a consumer without a stored offset is moved back,
-   * if the lost offsets are not known exactly. Later, such a consumer is assumed to have started at
-   * the end of the queue on purpose.
+   * If a rewind's lost offsets are not known exactly, a consumer without a stored offset is moved
+   * back only within this period after the broker's start. After the period, such a consumer is
+   * assumed to have started at the end of the queue on purpose.
    */
   static final Duration RECONNECT_PERIOD = Duration.ofMinutes(15);
 
@@ -63,7 +63,10 @@ public final class RewindGuard {
     return rewinds;
   }
 
-  /** Returns the offset at which the consumer must continue instead, or empty if it may pull. */
+  /**
+   * Returns the offset to which the consumer must go back, or empty if the pull's offset is
+   * trusted.
+   */
   public OptionalLong correction(PullRequest pull) {
     if (!affects(pull.queue()) || pull.consumerGroup().equals(TOOLS_GROUP)) {
       return OptionalLong.empty();
@@ -91,7 +94,10 @@ public final class RewindGuard {
     }
   }
 
-  /** Whether a consumer of the group may commit the offset. */
+  /**
+   * Whether a consumer of the group may commit the offset. False if the offset may date from before
+   * a rewind, and could skip new messages.
+   */
   public boolean mayCommit(String group, QueueId queue, long offset) {
     return !affects(queue)
         || offset <= servedUntil.getOrDefault(new GroupQueue(group, queue), 0L)
@@ -99,8 +105,9 @@ public final class RewindGuard {
   }
 
   /**
-   * Returns the offset at which a group without an offset starts if it wants only new messages. The
-   * group may have been reading the queue, and have lost its offset in the rewind.
+   * Returns the offset at which a group without an offset starts if it wants only new messages.
+   * Normally that is {@code end}. Within {@code RECONNECT_PERIOD} after a rewind it is the first
+   * reused offset, because the group may have lost its offset in the rewind.
    */
   public long startOffset(QueueId queue, long end) {
     return rewinds.stream()

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param escrow holds the messages that wait for a retry
  * @param resetListener called with the group and its new offsets after an operator's reset
- * @param requireNotStream rejects a group whose offsets operators may not change
+ * @param requireNotStream throws for the group of a stream application, whose offsets operators may
+ *     not change
  */
 public record BrokerGroupDirectory(
     MembershipService.Registry registry,
@@ -130,8 +131,8 @@ public record BrokerGroupDirectory(
 
     /**
      * Omits the internal queues between the steps of a stream application, because tools would
-     * treat them as topics and request their routes. Their names contain a colon, which topic names
-     * cannot.
+     * treat them as topics and request their routes. The names of those queues contain a colon,
+     * which is illegal in a topic name.
      */
     private static Map<QueueId, Long> inTopics(Map<QueueId, Long> all) {
       Map<QueueId, Long> some = new LinkedHashMap<>(all);

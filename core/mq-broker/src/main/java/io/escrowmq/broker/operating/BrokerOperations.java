@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 /**
  * The administrative services of a broker.
  *
- * @param statisticsSupplier supplies the statistics
- * @param ratesSupplier supplies the rates
+ * @param statisticsSupplier supplies the counters and gauges, by name
+ * @param ratesSupplier supplies the rates of the counters, by name
  * @param transactionDesk transaction queries and manual decisions
  * @param messageDesk queries about individual messages
  * @param sagaDesk saga queries and operator actions

@@ -23,7 +23,9 @@ final class EncryptedUserCodec {
 
   private static final int VERSION = 2;
 
-  /** The version, the flags and the roles. */
+  /**
+   * The size of the fields that begin a row: the version, the flags and the roles, one byte each.
+   */
   private static final int ATTRIBUTE_BYTES = 3;
 
   private static final int HEADER_BYTES = ATTRIBUTE_BYTES + EncryptionKey.ID_BYTES;
@@ -48,7 +50,10 @@ final class EncryptedUserCodec {
     return Bytes.wrap(new ByteWriter().raw(header).raw(nonce).raw(ciphertext).toArray());
   }
 
-  /** Returns the id of a row's key, or {@link KeyRing#PLAINTEXT} for a row of version 1. */
+  /**
+   * Returns the id of the encryption key of a row, or {@link KeyRing#PLAINTEXT} for a row of
+   * version 1.
+   */
   static String keyId(TableRow row) {
     ByteReader in = reader(row);
     if (in.rowVersion(VERSION) < VERSION) {
@@ -58,7 +63,10 @@ final class EncryptedUserCodec {
         .formatHex(in.raw(HEADER_BYTES - 1), ATTRIBUTE_BYTES - 1, HEADER_BYTES - 1);
   }
 
-  /** Returns empty if the row was changed, or was copied from the row of another user. */
+  /**
+   * Decrypts a user's row. Returns empty if the row is damaged, was tampered with, or was copied
+   * from the row of another user.
+   */
   static Optional<User> decode(TableRow row, EncryptionKey key) {
     if (row.value().size() < CIPHERTEXT_START) {
       return Optional.empty();

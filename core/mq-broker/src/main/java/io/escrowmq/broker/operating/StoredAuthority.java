@@ -49,7 +49,7 @@ public final class StoredAuthority implements Authority {
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, Acl> acls = new ConcurrentSkipListMap<>();
 
-  /** The enabled users with their permissions, derived from the two maps above. */
+  /** The enabled users with their permissions, derived from {@code users} and {@code acls}. */
   private final Map<String, Principal> principals = new ConcurrentHashMap<>();
 
   /**
@@ -79,7 +79,7 @@ public final class StoredAuthority implements Authority {
     users.keySet().forEach(this::refreshPrincipal);
   }
 
-  /** Returns the stored rows of the users. */
+  /** Returns the component that reads, writes and encrypts the rows of users. */
   public UserTable userTable() {
     return userTable;
   }

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores request modes as rows of the table {@code request-modes}. The key is {@code topic@group}
- * in UTF-8. The value is one byte (1 for POP) and an int32, the number of members with which a
- * member shares its queues.
+ * Stores each group's request mode for a topic (POP or pull) as rows of the table {@code
+ * request-modes}. The key is {@code topic@group} in UTF-8. The value is one byte (1 for POP) and an
+ * int32, the number of members with which a member shares its queues.
  */
 public record StoredRequestModes(
     Storage storage, TopicManager topics, GroupTable groups, StoredAuditLog audit)

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores named values as rows of the table {@code values}. The key is the namespace, a zero
- * character and the value's key; the value is the text. Both are in UTF-8.
+ * Stores the name server's key-value configuration as rows of the table {@code values}. A row's key
+ * is the namespace, a zero character and the entry's key. Keys and values are in UTF-8.
  */
 public record StoredValues(Storage storage, StoredAuditLog audit) implements NamedValues {
 

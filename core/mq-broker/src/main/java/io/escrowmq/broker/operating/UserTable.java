@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the rows of users, and keeps all of them encrypted with the active key. Each row
- * names its key, so a rewrite can be interrupted at any point. Blocking and thread-safe.
+ * contains the id of its encryption key, so re-encryption can be interrupted at any point. Blocking
+ * and thread-safe.
  */
 public final class UserTable {
 
@@ -58,7 +59,7 @@ public final class UserTable {
 
   private volatile KeyRingSource.Reading reading;
 
-  /** Whether all readable rows have the active key. Guarded by this. */
+  /** Whether all readable rows are encrypted with the active key. Guarded by this. */
   private boolean rewritten;
 
   UserTable(Storage storage, KeyRingSource source, StoredAuditLog audit, RandomBytesSource random) {
@@ -71,7 +72,7 @@ public final class UserTable {
   }
 
   /**
-   * Counts the first rows of a store by key id, without decrypting them.
+   * Counts user rows by the id of their encryption key, without decrypting them.
    *
    * @param limit the number of rows to read
    */

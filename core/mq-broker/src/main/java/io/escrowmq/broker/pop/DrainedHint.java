@@ -20,7 +20,7 @@ record DrainedHint(long cursor, long untilMs) {
         : new DrainedHint(state.cursor(), state.nextExpiry().orElse(Long.MAX_VALUE));
   }
 
-  /** Whether the queue is still drained, given the next offset that it will assign. */
+  /** Whether the queue is still drained, given its current end offset {@code nextOffset}. */
   boolean isValid(long nextOffset, long nowMs) {
     return cursor == nextOffset && nowMs < untilMs;
   }

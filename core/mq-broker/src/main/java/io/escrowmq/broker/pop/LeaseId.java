@@ -4,7 +4,8 @@ import java.util.Comparator;
 
 /**
  * Identifies one lease. The generation comes from a broker counter that starts at a different value
- * in every incarnation, so the combination of time and generation never repeats within a queue.
+ * at every start of the broker, so the combination of time and generation never repeats within a
+ * queue.
  */
 record LeaseId(long popTimeMs, int generation) implements Comparable<LeaseId> {
 

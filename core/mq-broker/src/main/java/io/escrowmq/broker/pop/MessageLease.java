@@ -11,8 +11,8 @@ import java.util.TreeMap;
  *     epoch; used after a restart
  * @param endsAtMs the same time on the monotonic clock, which never goes backward
  * @param attemptId the consumer's id for the request, or empty if there is none
- * @param attempts the number of earlier deliveries of each message, by offset; modified only by the
- *     lease's owner
+ * @param attempts the number of earlier deliveries of each message, by offset; modified only by
+ *     {@code PopQueueState}
  */
 record MessageLease(
     LeaseId id,

@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A POP request in progress, which is either reading queues or parked. Its results so far are owned
- * by the thread that has claimed it.
+ * A POP request in progress, which is either reading queues or parked. Only the thread that has
+ * claimed the request may access the results collected so far.
  */
 final class PendingPop extends WaitingRequest<PopAnswer> {
   final PopRequest request;
   final MessageFilter filter;
   final Kind kind;
 
-  /** The topic's event count at the time the request was parked. */
+  /**
+   * The topic's count of wake-up events ({@code PopWaiters.events}) at the time the request was
+   * parked.
+   */
   volatile long eventsWhenParked;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));

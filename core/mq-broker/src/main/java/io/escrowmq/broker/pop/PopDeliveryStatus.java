@@ -5,9 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The last written delivery status of one message for a POP group.
+ * The stored delivery status of one message for a POP group.
  *
- * @param inFlight whether the message has been delivered and is not yet settled
+ * @param inFlight whether the message has been delivered and is not yet acknowledged or
+ *     dead-lettered
  * @param failures the number of earlier deliveries that were not acknowledged
  */
 public record PopDeliveryStatus(boolean inFlight, int failures) {

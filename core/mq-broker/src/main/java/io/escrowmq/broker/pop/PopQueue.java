@@ -136,8 +136,8 @@ final class PopQueue {
     }
 
     /**
-     * Checks whether a pop would find messages, in which case the result's remaining count is
-     * greater than 0.
+     * Checks whether a pop would find messages. If so, the result's {@code remaining} is positive;
+     * the result contains no messages.
      */
     QueuePopResult checkAvailable(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
@@ -159,8 +159,9 @@ final class PopQueue {
     }
 
     /**
-     * Counts matching messages without advancing the cursor. An unfinished scan counts as one
-     * match, so that the consumer pops, which advances the cursor.
+     * Counts matching messages without advancing the cursor. A scan that stops early without a
+     * match returns 1, so that the consumer pops; only a pop moves the cursor past the non-matching
+     * messages.
      */
     private long countMatching(PopQueueState state, QueuePopRequest request, long now) {
       PopPlan plan = reader.plan(state, request, now);
@@ -229,8 +230,8 @@ final class PopQueue {
     }
 
     /**
-     * Takes the delay from the group's retry policy, for a consumer that returns a message without
-     * specifying a time.
+     * Returns a lease whose duration is the next delay of the group's retry policy. Used when a
+     * consumer gives a message back without specifying an invisible time.
      */
     private PopLease leaseFromRetryPolicy(
         @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
@@ -280,8 +281,8 @@ final class PopQueue {
       if (state == null) {
         return true;
       }
-      // Flush the offset first, so that a later flush cannot overwrite the offset that this queue
-      // writes.
+      // Make OffsetTable flush its pending offset first. This class writes the same row directly,
+      // and a later flush would overwrite that write.
       OptionalLong newest = readContext.offsets().findFlushed(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {

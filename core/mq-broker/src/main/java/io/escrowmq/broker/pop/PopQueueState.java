@@ -47,7 +47,10 @@ final class PopQueueState {
     return cursor;
   }
 
-  /** Returns the offset below which all messages are settled. */
+  /**
+   * Returns the offset below which no message is in flight or unexamined. This is the group's
+   * committed offset.
+   */
   long committed() {
     return byOffset.isEmpty() ? cursor : Math.min(cursor, byOffset.firstKey());
   }
@@ -144,8 +147,8 @@ final class PopQueueState {
   }
 
   /**
-   * Returns the earliest lease expiry of which waiting requests have not been notified. It may be
-   * in the past, because time passes while a change is written.
+   * Returns the earliest lease expiry of which waiting requests have not been notified. The time
+   * may be in the past, because time passes while a change is written.
    */
   OptionalLong nextExpiry() {
     for (MessageLease lease : byExpiry) {
@@ -179,8 +182,9 @@ final class PopQueueState {
   }
 
   /**
-   * Checks whether a lease may settle a message. Returns {@link Delivery.Outcome#DONE} if the
-   * message belongs to this lease, or is already settled.
+   * Checks whether the holder of a lease may acknowledge or dead-letter a message. Returns {@link
+   * Delivery.Outcome#DONE} if the message belongs to this lease, or is below the cursor and no
+   * longer in flight.
    */
   Delivery.Outcome checkLease(long offset, LeaseId id) {
     MessageLease lease = byOffset.get(offset);
@@ -234,7 +238,7 @@ final class PopQueueState {
     }
   }
 
-  /** Whether the message has been delivered and is not yet settled. */
+  /** Whether the message has been delivered and is not yet acknowledged or dead-lettered. */
   boolean isInFlight(long offset) {
     return byOffset.containsKey(offset);
   }

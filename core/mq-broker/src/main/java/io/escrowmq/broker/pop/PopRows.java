@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * Encodes the POP rows of one group in one queue. Group and topic names cannot contain the
- * separator.
+ * separator {@code @}.
  *
  * <ul>
  *   <li>Table {@code pop-cursors}: the key is {@code group@topic@queue}, and the value is the

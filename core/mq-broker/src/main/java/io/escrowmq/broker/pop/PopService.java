@@ -69,7 +69,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
   private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
   /**
-   * @param firstGeneration the first lease generation, which must differ in every incarnation
+   * @param firstGeneration the first lease generation, which must differ at every start of the
+   *     broker
    */
   public PopService(
       ReadContext readContext,
@@ -292,8 +293,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       } else if (queue == PopRequest.ANY_QUEUE) {
         scanQueues(pop);
       } else {
-        // Only this queue has new messages, unless further events occurred since the request was
-        // parked.
+        // Read only the queue that woke the request, and count that one event as seen. If more
+        // events have occurred, parking fails and all queues are scanned.
         new QueueScan(pop, pop.eventsWhenParked + 1, 1, _ -> queue).next();
       }
     } catch (RuntimeException e) {
@@ -381,8 +382,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
         queueIndex++;
         PopQueue queue =
             queues.of(request.consumerGroup(), new QueueId(request.topic(), lastQueue));
-        // An ordered request cannot skip a drained queue, because a retry receives the messages
-        // that are in flight.
+        // An ordered request cannot skip a drained queue, because a repeated request must receive
+        // the messages that are already leased to it.
         if (request.ordered() || !queue.isDrained()) {
           return queue;
         }

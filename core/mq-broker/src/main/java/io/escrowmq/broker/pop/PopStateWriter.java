@@ -25,8 +25,8 @@ final class PopStateWriter {
   private static final int MAX_CHANGES = 1_000;
 
   /**
-   * The size of pending dead letters at which a round accepts no more requests. The last request
-   * accepted can add another batch of dead letters on top.
+   * The size of pending dead letters at which a round accepts no more requests. The last accepted
+   * request can add its own dead letters beyond this size.
    */
   private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
 
@@ -92,7 +92,7 @@ final class PopStateWriter {
     clearPending();
   }
 
-  /** Drops the pending dead letters and the request to write in this round. */
+  /** Drops the pending dead letters and clears the flag {@code writeNow}. */
   void clearPending() {
     deadLetters.clear();
     deadLetterBytes = 0;

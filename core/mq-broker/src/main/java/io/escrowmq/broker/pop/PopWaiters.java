@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the POP requests that wait for messages, by topic and group, oldest first. An event (a
  * message was appended, became visible again, or became available to an ordered request) wakes one
- * request of each affected group. A request that leaves messages behind wakes the next request.
- * Thread-safe; never blocks.
+ * request of each affected group. A request that does not take all available messages wakes the
+ * next request. Thread-safe; never blocks.
  */
 final class PopWaiters {
   private final BrokerRuntime runtime;

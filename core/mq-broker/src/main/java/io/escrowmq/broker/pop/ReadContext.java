@@ -39,8 +39,8 @@ public record ReadContext(
 
   /**
    * Returns the number of queues in which the group may have in-flight messages, or 0 if the group
-   * or topic does not exist. A group may settle its in-flight messages regardless of its current
-   * read permissions.
+   * or topic does not exist. A group may acknowledge or give back its in-flight messages regardless
+   * of its current read permissions.
    */
   int settleableQueues(String group, String topic) {
     admissionControl.checkOpen();

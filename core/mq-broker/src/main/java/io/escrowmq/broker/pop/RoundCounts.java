@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
 /**
- * The message counts of the POP requests that share one write. They are added to {@link
+ * The message counts of the POP requests that share one write. The counts are added to {@link
  * PopCounters} when that write has succeeded. Not thread-safe.
  */
 final class RoundCounts {

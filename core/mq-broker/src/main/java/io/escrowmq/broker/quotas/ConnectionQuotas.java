@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Counts the connections of each user, also without a limit, because a limit may be set later.
- * Thread-safe.
+ * Enforces each user's limit on connections. Also counts the connections of users without a limit,
+ * because a limit may be set later. Thread-safe.
  */
 final class ConnectionQuotas {
 

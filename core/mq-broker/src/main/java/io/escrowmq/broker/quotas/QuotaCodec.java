@@ -18,7 +18,10 @@ final class QuotaCodec {
   private static final int VERSION = 1;
   private static final long ABSENT = 0;
 
-  /** The stored order, which does not depend on the order of the enum. */
+  /**
+   * The order of the limits in a row. Listed here, so that reordering the enum does not change the
+   * format.
+   */
   private static final List<QuotaKind> KINDS =
       List.of(
           QuotaKind.MESSAGES_IN,

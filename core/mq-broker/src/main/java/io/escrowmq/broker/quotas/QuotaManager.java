@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the quotas of one broker. Topic quotas wrap the broker's own services, and the user's
- * quota wraps the services that each caller receives. Permissions are checked before both, so a
- * caller cannot use up the quota of a topic that it may not access. The broker's own writes do not
- * pass through these services. Thread-safe.
+ * Enforces the quotas of one broker. Quotas are applied by wrappers around the services: one shared
+ * wrapper for topic quotas, and one for each caller's user quota. Permissions are checked before
+ * both, so a caller cannot use up the quota of a topic that it may not access. The broker's own
+ * writes do not pass through these services. Thread-safe.
  */
 public final class QuotaManager implements QuotaLimiter, AutoCloseable {
 
@@ -45,8 +45,8 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
       BrokerRuntime runtime, TopicManager topics, SenderContentionDetector contention) {
     this.contention = contention;
     TimeSource time = runtime.time();
-    // A topic that does not exist gets no default, so that requests for arbitrary names use no
-    // memory.
+    // The default quota does not apply to a topic that does not exist, so that requests for
+    // arbitrary names use no memory.
     Predicate<String> inherits =
         topic -> topics.find(topic) != null && !isSystemTopic(topics, topic);
     this.usersIn = inbound(QuotaEntity.Type.USER, time, _ -> true);
@@ -74,17 +74,17 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
     return topics.isSystemName(topic) || MessageOrigin.isRetryOrDeadLetter(topic);
   }
 
-  /** Returns the services with the quotas of topics. */
+  /** Wraps the services so that topic quotas are enforced. */
   public SendServices throttled(SendServices sending) {
     return new ThrottledSending(sending, topicScope, throttler);
   }
 
-  /** Returns the services with the quotas of topics. */
+  /** Wraps the services so that topic quotas are enforced. */
   public ConsumeServices throttled(ConsumeServices consuming) {
     return new ThrottledConsuming(consuming, topicScope, throttler);
   }
 
-  /** Returns the services with the quotas of topics. */
+  /** Wraps the services so that topic quotas are enforced. */
   public StreamServices throttled(StreamServices streams) {
     return new ThrottledStreams(streams, topicScope, throttler);
   }
@@ -180,7 +180,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
     return Stream.of(usersIn, usersOut, topicScope.inbound(), topicScope.outbound());
   }
 
-  /** Ends all delays. Idempotent. */
+  /** Completes all delayed requests immediately. Idempotent. */
   @Override
   public void close() {
     throttler.close();

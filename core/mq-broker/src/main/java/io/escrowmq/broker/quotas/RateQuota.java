@@ -37,9 +37,9 @@ final class RateQuota {
   private static final int READS_PER_SECOND = 10;
 
   /**
-   * One read may use one second's quota divided by this factor and by the number of open reads. All
-   * concurrent reads together then use at most half a second's quota, which is too little to get a
-   * request refused.
+   * One read may use one second's quota divided by (this factor times the number of open reads).
+   * All concurrent reads together then use at most half a second's quota, so their debt stays below
+   * {@code MAX_DELAY_MS} and causes no refusal.
    */
   private static final int SHARES_PER_READ = 2;
 
@@ -83,7 +83,7 @@ final class RateQuota {
     return debtMs;
   }
 
-  /** Returns the milliseconds until the debt is repaid. */
+  /** Returns the milliseconds until neither token bucket has a negative balance. */
   synchronized long debtMs() {
     usedNanos = time.nanos();
     return Math.max(messages.debtMs(usedNanos), bytes.debtMs(usedNanos));
@@ -150,7 +150,10 @@ final class RateQuota {
         : messages;
   }
 
-  /** Counts a read as open, also while the read waits, until {@link #closeRead}. */
+  /**
+   * Counts a read as open until {@link #closeRead}, including the time for which it waits. Open
+   * reads share the quota.
+   */
   synchronized void openRead() {
     openReads++;
   }
@@ -159,7 +162,10 @@ final class RateQuota {
     openReads--;
   }
 
-  /** Like {@link #maxReadMessages}, but includes the limit on bytes, which a pop cannot express. */
+  /**
+   * Like {@link #maxReadMessages}, but also converts the byte quota into a number of messages,
+   * because a POP request has no byte limit.
+   */
   synchronized int maxPopMessages(int requested) {
     int byCount = maxReadMessages(requested);
     return bytes.isLimited()
@@ -191,7 +197,10 @@ final class RateQuota {
     return Math.max(base, bucket.balance() / shares);
   }
 
-  /** Advances the window of the current rates, and returns whether the quota can be forgotten. */
+  /**
+   * Takes a sample for the reported rates. Returns true if the quota has no debt and was unused for
+   * {@code idleTime}, so that it can be dropped from memory.
+   */
   synchronized boolean sampleAndCheckIdle(Duration idleTime) {
     long nowNanos = time.nanos();
     messages.sample(nowNanos);

@@ -86,7 +86,7 @@ final class RateQuotas {
         || limits.of(byteKind) != QuotaLimits.UNLIMITED;
   }
 
-  /** Applies the configuration to the active entities too. */
+  /** Replaces the configured limits, and updates the quotas that are currently in use. */
   synchronized void configure(Map<QuotaEntity, QuotaLimits> quotas) {
     QuotaLimits defaults = quotas.getOrDefault(QuotaEntity.defaultOf(type), QuotaLimits.NONE);
     Map<String, QuotaLimits> byName = new HashMap<>();

@@ -116,7 +116,8 @@ final class RequestThrottler implements AutoCloseable {
     if (debtMs == 0) {
       return read.apply(waitMs);
     }
-    // A request that does not wait for messages is still delayed rather than refused, if possible.
+    // A debt of up to MAX_DELAY_MS only delays the read, even if the request does not long-poll. A
+    // larger debt refuses a request that may not wait that long.
     if (debtMs > RateQuota.MAX_DELAY_MS && waitMs < RateQuota.MAX_DELAY_MS) {
       return refuse(quota);
     }
@@ -134,7 +135,10 @@ final class RequestThrottler implements AutoCloseable {
                 runtime.workers()));
   }
 
-  /** Returns a stage that completes on the broker's timer thread, or at once after the close. */
+  /**
+   * Returns a stage that completes on the broker's timer thread, or at once if this throttler is
+   * closed.
+   */
   synchronized CompletionStage<Void> after(long delayMs) {
     if (closed || delayMs == 0) {
       return CompletableFuture.completedFuture(null);

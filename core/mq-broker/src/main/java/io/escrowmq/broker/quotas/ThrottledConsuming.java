@@ -23,8 +23,8 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestTh
     implements ConsumeServices {
 
   /**
-   * The size of a pull that sets no byte limit. The limit from a quota is applied to such a pull
-   * only if it is smaller.
+   * The default byte limit of a pull that sets none. A quota may lower the limit of such a pull,
+   * but never raises it above this default.
    */
   private static final int MAX_IMPLICIT_PULL_BYTES = BrokerSettings.Limits.DEFAULT.pullBytes();
 

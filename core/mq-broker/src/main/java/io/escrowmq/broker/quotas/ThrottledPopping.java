@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Applies quotas to pops. A pop waits before it leases messages, because a delayed response would
- * use up the lease. Acknowledgements and lease changes pass unchanged.
+ * use up the lease's time. Acknowledgements and lease changes are not throttled.
  */
 record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler throttler)
     implements PopServices {

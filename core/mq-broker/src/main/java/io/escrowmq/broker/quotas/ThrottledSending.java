@@ -18,7 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Applies quotas to new messages. Decisions, send-backs and recalls pass unchanged. */
+/**
+ * Applies quotas to new messages. Transaction decisions, send-backs and recalls are not throttled.
+ */
 record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler throttler)
     implements SendServices {
 
@@ -71,8 +73,9 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
   }
 
   /**
-   * Sends only the first messages, until their delay reaches half of the maximum. Charging all
-   * messages at once could create a debt that delays other senders for a long time.
+   * Charges the messages one by one until the quota's delay reaches half of {@code MAX_DELAY_MS},
+   * and sends only the charged ones. Charging all messages at once could create a debt that delays
+   * other senders for a long time.
    */
   private CompletionStage<ManualSends.Result> sendUntilDelay(
       RateQuota quota, List<SendRequest> requests, SendKey firstKey) {

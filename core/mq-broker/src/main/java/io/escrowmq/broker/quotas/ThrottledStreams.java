@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies quotas to the input that stream applications read. A commit decides a transaction, so it
- * passes unchanged together with its output.
+ * Applies quotas to the input that stream applications read. Commits and their output messages are
+ * not throttled, because a commit decides a transaction.
  */
 record ThrottledStreams(StreamServices streams, QuotaScope scope, RequestThrottler throttler)
     implements StreamServices {

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * Moves the messages of topics that outlive the store's retention into blocks, just before the
  * engine deletes them. Thread-safe; waits for the store.
  *
- * @param consumers the readers that are notified of messages that are really deleted
+ * @param consumers the readers that are notified of messages that are deleted rather than moved
+ *     into blocks
  * @param outlivesStore whether a topic needs blocks
  */
 record ExpiringMessageMover(
@@ -46,7 +47,10 @@ record ExpiringMessageMover(
     return kept;
   }
 
-  /** Returns the offset below which the engine may delete. */
+  /**
+   * Copies the queue's messages below {@code end} into blocks. Returns the offset below which the
+   * engine may delete its copies.
+   */
   private long move(QueueId queue, long end) {
     long[] moved = new long[1];
     try {

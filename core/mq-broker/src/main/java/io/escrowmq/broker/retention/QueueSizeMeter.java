@@ -17,7 +17,10 @@ record QueueSizeMeter(MessageLog log) {
   /** A queue has about this many spans, and at most twice as many. */
   private static final int TARGET_SPANS = 1024;
 
-  /** Returns the spans of a range. Reads only the messages that no whole known span covers. */
+  /**
+   * Returns the spans of a range. Reuses the {@code known} spans that lie entirely within the
+   * range, and reads only the remaining messages.
+   */
   List<SizeSpan> measure(QueueId queue, QueueBounds range, List<SizeSpan> known) {
     List<SizeSpan> kept = within(range, known);
     List<SizeSpan> spans = new ArrayList<>();

@@ -28,7 +28,10 @@ final class QueueSizeRows {
     return new QueueId(key.substring(0, at), Integer.parseInt(key.substring(at + 1)));
   }
 
-  /** Returns the write for consecutive spans; without spans, the deletion of the row. */
+  /**
+   * Returns the mutation that stores a queue's consecutive spans, or deletes the queue's row if the
+   * list is empty.
+   */
   static Mutation write(QueueId queue, List<SizeSpan> spans) {
     if (spans.isEmpty()) {
       return new Mutation.Delete(TABLE, key(queue));

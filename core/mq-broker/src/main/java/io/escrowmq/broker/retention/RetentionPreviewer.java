@@ -35,14 +35,16 @@ final class RetentionPreviewer {
   private final Map<QueueId, QueueBounds> bounds = new HashMap<>();
   private final Map<QueueId, Long> newMinOffsets = new HashMap<>();
 
-  /** The offsets at or after the new first offsets that compaction would delete. */
+  /**
+   * The offsets that compaction would delete, among the messages that the age and size limits keep.
+   */
   private final Map<QueueId, List<Long>> superseded = new HashMap<>();
 
   private Optional<CompactionSample> compaction = Optional.empty();
   private boolean estimated;
 
   /**
-   * Begins with no deletions.
+   * Creates a preview in which no message is deleted yet.
    *
    * @param earlier the topic's present policy
    */

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Chooses the messages that a topic's size limit deletes: the oldest of all queues, as long as the
- * remaining messages still fill the limit. The planner uses the measured sizes of offset ranges
- * ({@link SizeSpan}), and reads single messages only near the cut-off. Single-use; blocks.
+ * Chooses the messages that a topic's size limit deletes: the oldest messages across all queues,
+ * stopping before the remaining size would fall below the limit. The planner uses the measured
+ * sizes of offset ranges ({@link SizeSpan}), and reads single messages only near the cut-off.
+ * Single-use; blocks.
  */
 final class SizeLimitPlanner {
 
@@ -55,7 +56,10 @@ final class SizeLimitPlanner {
     return remainingBytes;
   }
 
-  /** Returns about how many bytes {@link #plan} would read. */
+  /**
+   * Returns the bytes by which the remaining messages exceed the limit, which is about the amount
+   * that {@link #plan} would read.
+   */
   long excessBytes() {
     return Math.max(0, remainingBytes - maxBytes);
   }

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the topics' own cleanup policies. Compaction and the limits run one after the other,
- * because a size limit must not act on a size that compaction has since reduced. One thread runs
- * the passes; the other methods are thread-safe.
+ * Applies the topics' own cleanup policies. A pass runs compaction first and the age and size
+ * limits afterwards, because a size limit must not act on a size that compaction has since reduced.
+ * One thread runs the passes; the other methods are thread-safe.
  */
 public final class TopicCleaner {
 
@@ -64,7 +64,11 @@ public final class TopicCleaner {
             storage, retention.clock(), Runtime.getRuntime().maxMemory() / KEY_MAP_HEAP_DIVISOR);
   }
 
-  /** Registers the readers with the engine. Closing the registration also cancels running work. */
+  /**
+   * Hooks into the engine's retention, so that it respects the consumers' positions, and so that
+   * messages with a longer retention move into blocks first. Closing the registration also cancels
+   * running work.
+   */
   public Registration start(QueueReaders consumers) {
     Registration registration =
         storage

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Requests a source's queues, compared with the incarnations and positions that the receiver has.
+ * Asks a source to describe its queues, and to compare them with the incarnations and positions
+ * that the receiver has stored.
  *
- * @param filters by topic, for the topics that have one
+ * @param filters the filter expression of each topic that has a filter
  */
 public record DescribeRequest(
     List<String> topics,

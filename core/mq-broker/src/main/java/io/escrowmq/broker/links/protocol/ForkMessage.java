@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.Message;
  * source restarted after losing writes. The link resumes at that offset only if the receiver has
  * this message.
  *
- * @param hash as in a {@link MessageFingerprint}
+ * @param hash the hash of the message's {@link MessageFingerprint}
  */
 public record ForkMessage(String uniqueKey, int hash) {
 

@@ -5,7 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * One start of a source broker. A wiped or restored store reuses offsets, but never an incarnation.
+ * One start of a source broker. A wiped or restored store reuses offsets, but never an incarnation
+ * id.
  *
  * @param number 0 for the entry that identifies the store itself; then one more for each start
  * @param id a random number

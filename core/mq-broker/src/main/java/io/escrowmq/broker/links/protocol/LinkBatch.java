@@ -15,8 +15,8 @@ import java.util.Set;
  * The messages that one request copies from one site to another.
  *
  * @param hasMore whether the source had more messages than fit into the batch
- * @param compacted for each queue, the number of offsets without a record that may have had
- *     tombstones
+ * @param compacted for each queue, the number of offsets at which compaction may have removed a
+ *     tombstone before it was copied
  */
 public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted) {
 

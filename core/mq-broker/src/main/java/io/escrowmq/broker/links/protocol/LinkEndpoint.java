@@ -5,8 +5,8 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import java.util.List;
 
 /**
- * One broker as the source or receiver for one other site, whether local or remote. Calls block,
- * and fail with a {@code BrokerException}.
+ * One end of a link: a local or remote broker that acts as the source or the receiver for one other
+ * site. Calls block, and fail with a {@code BrokerException}.
  */
 public interface LinkEndpoint {
 

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param next the next offset to copy
  * @param reason why the queue is stopped; otherwise empty
- * @param resumeFromMs the operator's choice in the state {@code RESUMING}
+ * @param resumeFromMs in the state {@code RESUMING}, the source's store time at which the operator
+ *     chose to resume
  * @param missed the number of messages that the source deleted before they were copied
  * @param missedAtMs when the last such loss was noticed
  */
@@ -37,7 +38,10 @@ public record LinkPosition(
     REFUSED,
     /** The source does not match the copied messages. An operator must choose where to resume. */
     DIVERGED,
-    /** The next session converts the operator's time into an offset. */
+    /**
+     * An operator has chosen {@code resumeFromMs}. The next session converts that time into an
+     * offset.
+     */
     RESUMING
   }
 
@@ -85,7 +89,10 @@ public record LinkPosition(
         source, changed, next, last, state, reason, resumeFromMs, missed, missedAtMs);
   }
 
-  /** Returns the position after messages that the source has deleted. */
+  /**
+   * Returns this position advanced past messages that the source deleted before they were copied,
+   * and counts those messages as missed.
+   */
   public LinkPosition afterGap(long messages, long nowMs) {
     return messages == 0
         ? this
@@ -93,7 +100,10 @@ public record LinkPosition(
             source, target, next + messages, last, State.ACTIVE, "", 0, missed + messages, nowMs);
   }
 
-  /** Counts messages that the source had deleted within a copied range. */
+  /**
+   * Adds to the missed count without moving the position. For messages that the source had deleted
+   * within a range that was copied.
+   */
   public LinkPosition withMissed(long messages, long nowMs) {
     return messages == 0
         ? this

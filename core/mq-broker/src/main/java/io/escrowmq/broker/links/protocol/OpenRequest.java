@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /**
  * Starts a session at a receiver.
  *
- * @param targets by source queue, for the queues that this receiver stores
+ * @param targets the target of each source queue that is copied to this receiver
  */
 public record OpenRequest(
     String sourceBroker,

@@ -12,7 +12,7 @@ public record PositionsRequest(String sourceBroker, List<String> targetTopics) {
    * The receiver's state.
    *
    * @param sessionId the only id with which the next session can be opened
-   * @param writeQueues by target topic; a missing topic has no entry
+   * @param writeQueues the number of write queues of each target topic that exists
    */
   public record Response(
       long sessionId,

@@ -9,7 +9,8 @@ import java.util.List;
  * Requests the next batch from a source.
  *
  * @param incarnationId the incarnation for which the offsets are valid
- * @param sequence counts the reads, so that the queues take turns at being first
+ * @param sequence the number of earlier reads in the session, by which the source rotates the queue
+ *     that comes first in a batch
  */
 public record ReadRequest(
     long incarnationId, List<TopicCursors> topics, int maxBytes, int waitMs, int sequence) {

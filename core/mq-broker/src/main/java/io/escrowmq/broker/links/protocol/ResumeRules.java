@@ -27,8 +27,8 @@ public final class ResumeRules {
   }
 
   /**
-   * Returns the source's incarnation after the last common one. Empty if there is none, or if
-   * either side has already dropped the incarnations at that point.
+   * Returns the source's incarnation after the last common one. Empty if there is no such
+   * incarnation, or if either side has already dropped it from its bounded history.
    */
   public static Optional<Incarnation> firstUnknown(
       List<Incarnation> known, List<Incarnation> source) {
@@ -68,7 +68,10 @@ public final class ResumeRules {
             && offered.get().endOffsetSum() > accepted.get().endOffsetSum());
   }
 
-  /** Returns the position of a queue that the source has not described. */
+  /**
+   * Returns the new position for a queue that is missing from the source's {@code
+   * SourceDescription}.
+   */
   public LinkPosition resumeUndescribed(LinkPosition position) {
     if (common.isEmpty()) {
       return position.movedTo(0, MessageFingerprint.NONE);
@@ -78,7 +81,10 @@ public final class ResumeRules {
         : position;
   }
 
-  /** Returns the position at which a described queue resumes or stops. */
+  /**
+   * Returns the position at which copying of a queue in the source's description resumes. The state
+   * is DIVERGED if the position cannot be confirmed.
+   */
   public LinkPosition resume(LinkPosition position, SourceQueue queue) {
     if (common.isEmpty()) {
       return position.movedTo(0, MessageFingerprint.NONE);

@@ -15,7 +15,8 @@ import java.util.List;
  * One broker's view of a link. The connecting site sends its report, and gets the other broker's
  * report in response.
  *
- * @param queues the queues that have a backlog or a problem, with the reporter's directions
+ * @param queues the queues that have a backlog or a problem, with inbound and outbound as seen from
+ *     the reporting broker
  * @param commands operators' decisions for the connecting site; ignored in a request
  */
 public record SiteReport(
@@ -38,7 +39,9 @@ public record SiteReport(
   /** Skips a message, if that message still stops its queue. */
   public record Skip(QueueId source, long offset) implements RepairCommand {}
 
-  /** Resumes diverged queues at a store time of the source. */
+  /**
+   * Resumes diverged queues at the first message that the source stored at or after {@code fromMs}.
+   */
   public record Resume(long fromMs) implements RepairCommand {}
 
   public SiteReport withCommands(List<RepairCommand> pending) {

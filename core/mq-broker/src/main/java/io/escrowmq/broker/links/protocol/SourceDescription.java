@@ -13,7 +13,8 @@ import java.util.TreeMap;
  *
  * @param incarnations oldest first; the last one is running
  * @param refusals the reason for each topic that may not be read
- * @param forkMessages for the queues whose position is beyond the fork offset
+ * @param forkMessages the last message before the fork offset, for each queue in which the
+ *     receiver's position is beyond that offset
  */
 public record SourceDescription(
     List<Incarnation> incarnations,
@@ -21,7 +22,10 @@ public record SourceDescription(
     Map<String, String> refusals,
     Map<QueueId, ForkMessage> forkMessages) {
 
-  /** The result of comparing a position's fingerprint. The order is part of the wire format. */
+  /**
+   * The result of comparing the receiver's fingerprint with the source's message at the same
+   * offset. The order of the constants is part of the wire format.
+   */
   public enum Comparison {
     MATCHES,
     DIFFERS,
@@ -69,8 +73,8 @@ public record SourceDescription(
   }
 
   /**
-   * Writes the optional field. This field must be the last in a body, so an {@link OpenRequest}
-   * writes its own fields first.
+   * Writes {@code forkMessages}. This optional field must be the last in a body, so an {@link
+   * OpenRequest} writes its own fields first.
    */
   void writeOptional(ByteWriter out) {
     LinkCodec.writeOptional(

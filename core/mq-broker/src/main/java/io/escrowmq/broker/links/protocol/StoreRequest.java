@@ -4,7 +4,10 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.QueueId;
 
-/** Passes a batch to a receiver, which stores a prefix of each part. */
+/**
+ * Passes a batch to a receiver, which stores each queue's messages in order, and may stop before
+ * the last one.
+ */
 public record StoreRequest(String sourceBroker, long sessionId, LinkBatch batch) {
 
   /** A queue's position after the write, and whether the message at that position was refused. */

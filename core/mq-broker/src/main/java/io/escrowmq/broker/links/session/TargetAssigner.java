@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses the target queues of one receiving broker. A source queue gets a target only after every
- * broker of the receiver has confirmed that it has no position for that queue. The caller must not
- * open two sessions of one source broker concurrently.
+ * broker of the receiving site has confirmed that it is not already copying that queue. The caller
+ * must not open two sessions of one source broker concurrently.
  */
 final class TargetAssigner {
 
@@ -33,7 +33,7 @@ final class TargetAssigner {
     this.own = own;
   }
 
-  /** The target topics that no broker of the receiver has. */
+  /** The target topics that no broker of the receiving site has. */
   Set<String> missingTopics() {
     return missingTopics;
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One topic of a link.
+ * Maps one source topic of a link to its target topic.
  *
  * @param tagPrefix the path that is put before each tag; empty for none
  * @param filter tags or an SQL92 expression; empty for all messages
