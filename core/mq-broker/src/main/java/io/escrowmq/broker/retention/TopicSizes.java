@@ -50,7 +50,7 @@ public final class TopicSizes {
     statistics.put("size-limit-deleted-messages-total", deletedMessages.sum());
   }
 
-  /** Returns the spans of all messages of a queue, and stores the new ones. */
+  /** Measures a whole queue and returns its spans. Stores the spans if they have changed. */
   List<SizeSpan> measure(QueueId queue) {
     QueueBounds bounds = storage.log().bounds(queue);
     List<SizeSpan> spans = inBlocks(queue, bounds);
@@ -75,7 +75,7 @@ public final class TopicSizes {
     return new QueueSizeMeter.Estimate(spans, rest.exact());
   }
 
-  /** Deletes the measurements of all other topics. */
+  /** Deletes the measurements of all topics except the given ones. */
   void retainOnly(Set<String> topics) {
     bytesByTopic.keySet().retainAll(topics);
     StoreWrites.deleteRows(

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * Encodes the records of messages that were deleted unread, in the table {@code unread-deleted}.
  * The key is {@code group@topic}, with an empty group if the topic has no readers. The value is
  * three int64 numbers: the message count, and the times of the first and last deletion in
- * milliseconds since the epoch. Group and topic names cannot contain the separator. Stateless.
+ * milliseconds since the epoch. Group and topic names cannot contain {@code @}. Stateless.
  */
 final class UnreadDeletionRows {
 

@@ -137,8 +137,8 @@ public record UnreadMessageTracker(
   }
 
   /**
-   * Whether the topic holds records about messages, which expire together with those messages,
-   * rather than application messages.
+   * Whether the topic is a system topic or the trace topic. Such a topic holds no application
+   * messages, so its messages may expire unread.
    */
   private boolean isInternal(String topic) {
     return topics.isSystemName(topic) || topic.equals(TopicNames.TRACE);

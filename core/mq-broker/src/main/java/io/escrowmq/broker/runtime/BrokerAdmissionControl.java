@@ -54,11 +54,14 @@ public final class BrokerAdmissionControl {
     mayServe = condition;
   }
 
-  /** Reserves capacity for a message. {@link #release} releases it. */
+  /**
+   * Counts a message's bytes as in flight until {@link #release}, or throws OVERLOADED if the limit
+   * would be exceeded.
+   */
   public void acquire(long bytes) {
     long before = inFlightBytes.getAndAdd(bytes);
-    // A single message is always admitted, so that a limit below the message size cannot block all
-    // sends.
+    // A message is always admitted if nothing else is in flight, so that a limit below the message
+    // size cannot block all sends.
     if (before > 0 && before + bytes > maxInFlightBytes) {
       inFlightBytes.addAndGet(-bytes);
       counters.overloaded.increment();

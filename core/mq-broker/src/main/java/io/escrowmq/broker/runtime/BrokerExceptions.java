@@ -88,7 +88,10 @@ public final class BrokerExceptions {
     }
   }
 
-  /** Returns an equivalent stage that fails with an unwrapped {@link BrokerException}. */
+  /**
+   * Returns an equivalent stage that fails directly with a {@link BrokerException}, instead of a
+   * {@code CompletionException} that wraps the failure.
+   */
   public static <T> CompletionStage<T> unwrapped(CompletionStage<T> stage) {
     CompletableFuture<T> result = new CompletableFuture<>();
     stage.whenComplete((value, failure) -> {

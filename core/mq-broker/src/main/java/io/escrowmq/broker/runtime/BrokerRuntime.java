@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 /**
  * The clock and threads that the broker's features use.
  *
- * @param time the only clock
+ * @param time the source of all wall-clock and monotonic time in the broker
  * @param scheduler runs delayed tasks, which must not block
  * @param workers runs tasks that may block, each on its own virtual thread
  * @param spans receives the spans of traced messages

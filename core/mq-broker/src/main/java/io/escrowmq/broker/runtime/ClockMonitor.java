@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * across a restart by comparison with the store's time, which never decreases. The listener
  * receives each step on a thread that may block. A forward jump would make all messages look
  * expired to an engine without its own retention clock. Because the new time may be wrong,
- * retention on such an engine is suspended for a while. Thread-safe.
+ * retention on such an engine is suspended for {@code DISTRUST_PERIOD}. Thread-safe.
  */
 public final class ClockMonitor implements AutoCloseable {
 
@@ -26,8 +26,8 @@ public final class ClockMonitor implements AutoCloseable {
   private static final long POLL_INTERVAL_MS = 1_000;
 
   /**
-   * The smallest backward step that is reported. Smaller steps do not justify a scan of all pending
-   * holds.
+   * The smallest backward step that is reported. Each report makes the listener scan all pending
+   * holds, which smaller steps do not justify.
    */
   private static final long MIN_STEP_MS = 1_000;
 
@@ -71,7 +71,10 @@ public final class ClockMonitor implements AutoCloseable {
     scheduleCheck();
   }
 
-  /** Returns false while messages may appear old only because the clock is wrong. */
+  /**
+   * Returns false for {@code DISTRUST_PERIOD} after a forward jump of the clock, when messages may
+   * appear old only because the clock is wrong.
+   */
   public synchronized boolean isTrusted() {
     checkClock();
     return runtime.time().nanos() - distrustedUntilNanos >= 0;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the spans of messages that are handed to a consumer group. Stateless. */
+/** Records the tracing spans of messages that are handed to a consumer group. Stateless. */
 public final class DeliverySpans {
 
   private static final Logger LOG = LoggerFactory.getLogger(DeliverySpans.class);
@@ -24,7 +24,7 @@ public final class DeliverySpans {
    * Records a span for each traced message.
    *
    * @param records messages and record batches, whose bytes must still be valid
-   * @param fromOffset entries of a record batch before this offset are not new to the consumer
+   * @param fromOffset the first offset requested; earlier entries of a record batch get no span
    */
   public static void record(
       BrokerRuntime runtime, String group, List<Message> records, long fromOffset) {
@@ -41,7 +41,10 @@ public final class DeliverySpans {
     }
   }
 
-  /** Reads only the entry table, so that the bodies are not decompressed. */
+  /**
+   * Records the spans of a record batch's entries. Reads only the entry table, so that the bodies
+   * are not decompressed.
+   */
   private static void recordEntries(
       BrokerRuntime runtime, String group, Message envelope, long fromOffset) {
     try {

@@ -35,7 +35,10 @@ public class DurationHistogram {
     sum.add(duration * times);
   }
 
-  /** Adds one value per bucket. Like all statistics, these can be summed across shards. */
+  /**
+   * Adds each bucket's count and the sum of all durations to the statistics. These values can be
+   * summed across shards.
+   */
   public void addTo(Map<String, Long> statistics) {
     for (int i = 0; i < counts.length; i++) {
       String bound = i < upperBounds.length ? Long.toString(upperBounds[i]) : "inf";

@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IdGenerator {
 
   /**
-   * Set in the copy number of a retry's hold id, so that a recall handle, whose copy numbers are
-   * small, never matches a retry.
+   * A bit in the {@code copy} value that is hashed into a retry's hold id. The ids derived from a
+   * recall handle lack this bit, so a recall cannot discard a retry.
    */
   private static final int RETRY_MARK = 1 << 30;
 
   /**
-   * Set in the copy number of the hold id of a message with an idempotency key, so that a recall
-   * handle never matches that message.
+   * Like {@code RETRY_MARK}, for the hold id of a message with an idempotency key, so that a recall
+   * cannot discard such a message.
    */
   private static final int KEY_MARK = 1 << 29;
 
@@ -48,8 +48,8 @@ public final class IdGenerator {
   }
 
   /**
-   * Returns a hold id that never repeats, built from 64 random bits of this incarnation and a
-   * counter.
+   * Returns a hold id that never repeats, built from a counter and 64 random bits that are chosen
+   * at the broker's start.
    */
   public HoldId newHoldId() {
     return new HoldId(scatter(counter.getAndIncrement()), base);
@@ -63,7 +63,10 @@ public final class IdGenerator {
     return baseDigits.concat(UPPER_HEX.toHexDigits(counter.getAndIncrement()));
   }
 
-  /** Returns the first of 256 unique keys that differ only in their last two digits. */
+  /**
+   * Reserves 256 consecutive unique keys for a record batch, and returns the first. The keys differ
+   * only in their last two hexadecimal digits.
+   */
   public String firstKeyOfBatch() {
     return baseDigits.concat(UPPER_HEX.toHexDigits((counter.getAndAdd(2 * 256) + 255) & ~255L));
   }
@@ -120,7 +123,7 @@ public final class IdGenerator {
 
   /**
    * Returns a random starting value for a counter, so that the counter does not repeat the values
-   * of another incarnation.
+   * of another start of the broker.
    */
   public int firstNumber() {
     return (int) (base >>> Integer.SIZE);

@@ -18,8 +18,8 @@ public final class MessageLookups {
   private MessageLookups() {}
 
   /**
-   * Returns a value of the first message that a read from the offset finds. In a compacted queue,
-   * that message can have a higher offset.
+   * Applies the function {@code value} to the message at the offset or, if compaction has removed
+   * that message, to the next one. Returns empty if there is no message.
    *
    * @param value must not keep the message, whose bytes are released after the call
    */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects whether a client with much data in flight shares the broker with other senders. The store
  * writes in order of arrival, so the other senders wait until that client's data is written. A call
- * of {@link #hasOtherSenders} starts watching for their sends; at other times, a send costs only
- * the read of one field. Thread-safe.
+ * of {@link #hasOtherSenders} starts watching for sends of other clients; while no client is
+ * watched, a send costs only the read of one field. Thread-safe.
  */
 public final class SenderContentionDetector {
 
@@ -45,8 +45,8 @@ public final class SenderContentionDetector {
   }
 
   /**
-   * Returns whether another client has sent during this client's recent bursts, and watches for
-   * further sends.
+   * Returns whether, within the last {@code SHARED_NANOS}, another client has sent a message during
+   * a burst of the watched client. Starts watching the given client if none is watched.
    */
   public boolean hasOtherSenders(InetSocketAddress client) {
     long nowNanos = time.nanos();

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * Serves operators' saga requests. Reads sagas from the store, and applies changes between two
  * batches of the engine.
  *
- * @param fourEyes the same approval rule as for transactions
+ * @param fourEyes whether an operator's action needs a second operator's approval, as for
+ *     transactions
  */
 record BrokerSagaAdmin(
     SagaEngine engine, SagaEngine.Dependencies dependencies, OperatorDecisions.FourEyes fourEyes)

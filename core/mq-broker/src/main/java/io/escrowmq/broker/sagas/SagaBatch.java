@@ -25,22 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saga state transitions that are written in one batch together with the engine's read offset, so
- * that each takes effect exactly once, even after a crash. Used by one thread.
+ * Saga state transitions that are written in one batch together with the saga engine's offset in
+ * the saga topic, so that each takes effect exactly once, even after a crash. Used by one thread.
  */
 final class SagaBatch implements PayloadStore {
   private static final Logger LOG = LoggerFactory.getLogger(SagaBatch.class);
 
   /**
-   * The size at which a batch counts as full. One more transition adds at most 100 mutations and 14
-   * MiB.
+   * The size at which a batch counts as full. The limits leave room for one more transition, which
+   * adds at most 100 mutations and 14 MiB.
    */
   private static final int FULL_BATCH_MUTATIONS = 2_000;
 
   private static final int FULL_BATCH_BYTES = 1 << 20;
 
   /**
-   * The mutations for one changed saga: its row, and the deletion and insertion of its list entry.
+   * The mutations for one changed saga: its row, and the deletion and insertion of its entry in the
+   * index of sagas by status.
    */
   private static final int MUTATIONS_PER_SAGA = 3;
 
@@ -61,7 +62,10 @@ final class SagaBatch implements PayloadStore {
   private long offset;
   private long bytes;
 
-  /** A saga, and its current list entry in the store. A new saga has no entry. */
+  /**
+   * A saga, with its stored status and its key in the index of sagas by status. A new saga has
+   * neither.
+   */
   private static final class LoadedSaga {
     private final SagaInstance saga;
     private final @Nullable SagaStatus status;

@@ -29,8 +29,8 @@ final class SagaCache implements PayloadStore {
   }
 
   /**
-   * Removes and returns the saga for a transition, which modifies it. The saga is cached again once
-   * the change is written.
+   * Returns a saga from the cache or the store. Removes the saga from the cache, because the caller
+   * modifies it; the saga is cached again once the change is written.
    */
   Optional<SagaInstance> take(String id) {
     return Optional.ofNullable(sagas.remove(id)).or(() -> tables.saga(id));

@@ -9,8 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The requests that wait for the end of a saga. Their number needs no limit here, because
- * connections limit their requests. Thread-safe.
+ * The requests that wait for the end of a saga. The number of waiters needs no limit here, because
+ * each connection limits its open requests. Thread-safe.
  */
 final class SagaEndWaiters {
   private final Map<String, List<Waiter>> waiters = new HashMap<>();
@@ -42,7 +42,10 @@ final class SagaEndWaiters {
     }
   }
 
-  /** Registers a waiter. Read the saga afterwards, so that an end cannot be missed. */
+  /**
+   * Registers a waiter. The caller must check the saga's status afterwards, because a saga that has
+   * already ended wakes no waiter.
+   */
   synchronized Waiter register(String sagaId) {
     Waiter waiter = new Waiter(sagaId);
     waiters.computeIfAbsent(sagaId, _ -> new ArrayList<>()).add(waiter);

@@ -38,10 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC} and the only writer of
- * saga rows, and writes one batch at a time. All of its state is also in the store, so startup
- * reads one row regardless of the number of open sagas. The engine is idle until the first saga
- * arrives. Thread-safe.
+ * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC}, whose messages (events)
+ * are saga starts and step replies. The engine is also the only writer of saga rows, and writes one
+ * batch at a time. All of its state is also in the store, so startup reads one row regardless of
+ * the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
  */
 public final class SagaEngine implements AutoCloseable {
   /** How long a saga is retained after it ends. */
@@ -61,14 +61,14 @@ public final class SagaEngine implements AutoCloseable {
   private final SagaMetrics metrics = new SagaMetrics();
 
   /**
-   * Held while a batch is built and written. The lock is fair, so that operators need not wait
-   * until all events are processed.
+   * Held while a batch is built and written. The lock is fair, so that an operator's action need
+   * not wait until the backlog of events is processed.
    */
   private final ReentrantLock writeLock = new ReentrantLock(true);
 
   /**
-   * The number of {@link #wake} calls that have not been handled. A run is in progress while it is
-   * positive.
+   * The number of {@link #wake} calls that have not been handled. {@code run} is in progress while
+   * the number is positive.
    */
   private final AtomicInteger wakes = new AtomicInteger();
 

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the effects of the messages of {@link SagaDesk#TOPIC} to one batch. Used by one thread.
+ * Processes the saga starts and step replies in {@link SagaDesk#TOPIC}, and adds their effects to
+ * one batch. Used by one thread.
  *
  * @param storeSecret the secret from which saga ids are derived
  */

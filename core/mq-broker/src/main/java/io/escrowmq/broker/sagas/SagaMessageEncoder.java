@@ -22,8 +22,8 @@ public record SagaMessageEncoder(
   private static final String PRODUCER_GROUP = "escrowmq-sagas";
 
   /**
-   * Returns the append that stores the message. Creates the topic if it is missing, which blocks,
-   * because an accepted saga must not stall on a missing topic.
+   * Returns the append that stores the message. Always creates a missing topic, so that an accepted
+   * saga cannot stall; the creation blocks.
    */
   Mutation.Append append(SagaMessages.OutgoingMessage message) {
     String text =

@@ -52,7 +52,7 @@ record SagaTables(Tables tables) implements PayloadStore {
     }
   }
 
-  /** A timer or a list entry: a saga id with a time. */
+  /** A row of the timer table, or of the index of sagas by status: a time and a saga id. */
   record TimedEntry(long atMs, String id, Bytes key) {}
 
   /** Returns the store's secret, from which saga ids and tokens are derived. */
@@ -118,7 +118,8 @@ record SagaTables(Tables tables) implements PayloadStore {
   }
 
   /**
-   * Returns the key of a list entry. Open sagas sort oldest first, and ended sagas newest first.
+   * Returns a saga's key in the index of sagas by status (the table {@code saga-list}). Open sagas
+   * sort oldest first, and ended sagas newest first.
    */
   static Bytes listKey(SagaStatus status, long atMs, String id) {
     return Bytes.utf8(

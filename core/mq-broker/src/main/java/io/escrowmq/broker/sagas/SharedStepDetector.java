@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects step names for which services with different databases reply. Such services share one
- * consumer group, so each of them executes some of the other's commands. Thread-safe.
+ * Detects unrelated services (those with different databases) that use the same step name. Such
+ * services share one consumer group, so each executes commands that were meant for another.
+ * Thread-safe.
  */
 final class SharedStepDetector {
   private static final Logger LOG = LoggerFactory.getLogger(SharedStepDetector.class);

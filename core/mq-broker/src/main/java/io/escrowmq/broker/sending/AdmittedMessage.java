@@ -51,7 +51,10 @@ public record AdmittedMessage(
         message, new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
   }
 
-  /** An encoded message and the mutation that stores it. The caller adds its rows to the batch. */
+  /**
+   * An encoded message and the mutation that stores it. The caller writes the mutation, and may add
+   * its own table rows to the same batch.
+   */
   public record MessageWrite(Message message, Mutation mutation) {
 
     /** Counts the message and schedules its delivery. Call this after the batch was applied. */

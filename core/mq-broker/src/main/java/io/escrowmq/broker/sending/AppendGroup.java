@@ -114,7 +114,7 @@ final class AppendGroup {
     }
   }
 
-  /** Updates the counters once for each run of messages to one topic. */
+  /** Updates the send counters, with one call for consecutive messages of the same topic. */
   private void count(List<PendingSend> written) {
     for (int next = 0; next < written.size(); ) {
       String topic = written.get(next).queue().topic();

@@ -88,8 +88,8 @@ public final class DelayRescheduler {
   }
 
   /**
-   * Called when a transaction commits a delayed message, whose delivery time was computed when the
-   * transaction began.
+   * Corrects a delayed message that a transaction has just committed. Its delivery time was
+   * computed when the transaction began, possibly before the last clock step.
    */
   public void onCommitted(HoldId id) {
     ClockStep step = last;

@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Releases delayed messages at their delivery time.
  *
- * <p>The store's wake-up order is authoritative. Only the holds of the next few seconds (all those
- * before {@code horizonMs}) are kept in memory, so a million pending messages cost disk space
- * rather than heap, and a restart reads one page. A timer sleeps until the next hold is due;
- * nothing is polled. Releases are idempotent, so a failed or repeated batch is simply written
- * again. Thread-safe.
+ * <p>The store keeps all holds sorted by wake-up time, and is the source of truth. Only the holds
+ * of the next few seconds (all those before {@code horizonMs}) are kept in memory, so a million
+ * pending messages cost disk space rather than heap, and a restart reads one page. A timer sleeps
+ * until the next hold is due; nothing is polled. Releases are idempotent, so a failed or repeated
+ * batch is simply written again. Thread-safe.
  */
 public final class DelayedDelivery implements AutoCloseable {
 
@@ -199,12 +199,12 @@ public final class DelayedDelivery implements AutoCloseable {
       if (!sweep && horizonMs - nowMs > HORIZON_MS / 2) {
         return;
       }
-      // A sweep also finds holds that were written without a call to onHoldWritten(), for example
-      // just before a crash.
+      // A sweep reads from the earliest hold instead of the horizon, so it also finds holds that
+      // were written without a call to onHoldWritten(), for example just before a crash.
       fromMs = sweep ? Long.MIN_VALUE : horizonMs;
       sweptAtMs = sweep ? nowMs : sweptAtMs;
-      // Set before reading, so that onHoldWritten() keeps any hold that the pages read below may
-      // miss.
+      // Advance the horizon before reading, so that onHoldWritten() keeps any new hold that
+      // readPages() may miss.
       horizonMs = toMs;
     }
     boolean complete = false;

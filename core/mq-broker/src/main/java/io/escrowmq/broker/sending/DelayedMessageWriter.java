@@ -56,7 +56,8 @@ public record DelayedMessageWriter(
   }
 
   /**
-   * Holds a message under an id that identifies only this message.
+   * Holds a message under the given id. Unlike {@code hold}, does not try another id if that id is
+   * taken.
    *
    * @return completes with the outcome of the hold, or with the existing state of that id
    */
@@ -67,8 +68,8 @@ public record DelayedMessageWriter(
   /**
    * Holds the next retry of a message.
    *
-   * @param position the position of the message that was sent back, from which a trace finds this
-   *     retry
+   * @param position the position of the message that was sent back, from which the hold id is
+   *     derived, so that {@code MessageTracer} can find the retry
    */
   CompletionStage<HoldId> holdForRetry(Message message, long position, long deliverAtMs) {
     IntFunction<HoldId> idOf = copy -> IdGenerator.ofRetry(message.topic(), position, copy);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Stores the messages that an operator sends through the console or the command line. The writes
  * are submitted without waiting for each other, so that they share syncs. The audit record is
- * durable before the first write, so no message lacks one.
+ * durable before the first write, so no message is stored unaudited.
  */
 record ManualSender(SendServices sending, AuditLog audit) implements ManualSends {
 

@@ -83,7 +83,8 @@ public final class MessageAdmission {
 
   /**
    * Calls {@code then} with the request's topic. If the topic exists, the call runs on the current
-   * thread. Otherwise the topic is created first, and {@code then} receives a copy of the request.
+   * thread. Otherwise the topic is created first, and {@code then} receives a copy of the request,
+   * because the original body is valid only during this call.
    */
   public <T> CompletionStage<T> withTopic(
       SendRequest request,
@@ -200,8 +201,9 @@ public final class MessageAdmission {
   }
 
   /**
-   * Puts a payload into an envelope with the request's shared fields and the broker's properties.
-   * The entries may be stored in this form only if {@link #admitsUnchanged} holds for them.
+   * Wraps the payload of a record batch in an envelope: a message with the fields that all entries
+   * share, and the broker's properties. The entries may be stored in this form only if {@link
+   * #admitsUnchanged} holds for them.
    */
   public RecordBatch envelope(SendRequest request, QueueId queue, ByteBuffer payload) {
     admissionControl.contention().onSend(request.bornHost());
@@ -272,8 +274,8 @@ public final class MessageAdmission {
   }
 
   /**
-   * Removes the properties that identify a device from a message of another origin. The message is
-   * not rejected, because consumers forward messages with all their properties.
+   * Removes the properties that identify a device unless the message comes from a device or a link.
+   * The message is not rejected, because consumers forward messages with all their properties.
    */
   private static String withoutForgedSender(String text, SendOrigin origin) {
     return origin == SendOrigin.DEVICE || origin == SendOrigin.LINK
@@ -318,7 +320,8 @@ public final class MessageAdmission {
         || (origin == SendOrigin.TRANSACTION && TopicAttributes.isTransactionTopic(topic))) {
       return;
     }
-    // A stream's output counts as plain, because the library sets its ordering key.
+    // A stream's output is checked as a plain message even if it has an ordering key, because the
+    // streams library sets that key itself.
     TopicAttributes.checkKind(topic, origin == SendOrigin.STREAM ? PLAIN : scan);
   }
 

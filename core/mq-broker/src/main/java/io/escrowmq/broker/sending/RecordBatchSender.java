@@ -136,7 +136,7 @@ final class RecordBatchSender {
     return admission.withNewTopic(shared, made -> store(shared, made, batches, firstId));
   }
 
-  /** Rejects a malformed batch, which must not create a topic. */
+  /** Rejects a malformed batch, so that such a batch cannot auto-create a topic. */
   private static void requireReadable(RecordBatch batch) {
     try {
       List<Message> _ = batch.unpack();
@@ -241,7 +241,10 @@ final class RecordBatchSender {
     return write(queue, singles, admitted.getFirst().uniqueKey(), true);
   }
 
-  /** Returns the appends of record batches, or none if a message cannot be part of a batch. */
+  /**
+   * Packs the request's messages into record batches, and returns their appends. Returns an empty
+   * list if any message cannot be part of a record batch.
+   */
   private List<Mutation> pack(BatchSendRequest request, TopicConfig topic, QueueId queue) {
     SendRequest shared = request.envelope();
     List<BatchSendRequest.Entry> entries = request.entries();

@@ -69,8 +69,9 @@ public record RedeliveryService(
   }
 
   /**
-   * Whether the message found is the one that the request refers to. After a rejection the consumer
-   * resends the body itself, so rejecting is safer than retrying the wrong message.
+   * Whether the message at the request's position has the request's message id. If the send-back is
+   * rejected, the consumer resends the body itself, so rejecting is safer than retrying the wrong
+   * message.
    */
   private static boolean isRequestedMessage(SendBackRequest request, Message found) {
     String id = request.messageId();
@@ -203,8 +204,9 @@ public record RedeliveryService(
   }
 
   /**
-   * Records the message's origin, unless an earlier attempt did. Permission checks depend on the
-   * origin, so values set by the sender of an ordinary message are discarded.
+   * Returns the message's properties with its original topic and id added, unless an earlier retry
+   * has added them. Permission checks depend on the origin, so values set by the sender of an
+   * ordinary message are discarded.
    */
   private static String withOrigin(Message original) {
     String text = original.propertiesText();

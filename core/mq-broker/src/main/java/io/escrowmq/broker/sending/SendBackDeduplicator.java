@@ -35,8 +35,8 @@ public final class SendBackDeduplicator {
   }
 
   /**
-   * Sends the message back, unless a send-back has completed or is in progress. A failed send-back
-   * is not remembered.
+   * Runs {@code sendBack}, unless the group's send-back of the message at this position has
+   * completed or is in progress. A failed send-back is not remembered.
    */
   public CompletionStage<Void> once(
       String group, long position, Supplier<CompletionStage<Void>> sendBack) {

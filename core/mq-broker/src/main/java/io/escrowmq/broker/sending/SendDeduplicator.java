@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * later attempt checks the store's index before it writes. Thread-safe, non-blocking.
  *
  * <p>The first attempt may arrive last, because a server that was paused reads the sender's
- * abandoned connection alongside the new one. Later attempts are therefore remembered. Keeping them
- * in memory is sufficient, because connections do not outlive the broker.
+ * abandoned connection alongside the new one. Retries are therefore remembered, so that a late
+ * first attempt is also checked against the index. Keeping the retries in memory is sufficient,
+ * because connections do not outlive the broker.
  */
 public final class SendDeduplicator {
 
@@ -60,10 +61,13 @@ public final class SendDeduplicator {
   private final IdGenerator idGenerator;
   private final BrokerCounters counters;
 
-  /** The completion of each message's newest attempt. */
+  /** By unique key, a future that completes when the message's newest send attempt has ended. */
   private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-  /** The remembered later attempts, oldest first. Guarded by its own monitor. */
+  /**
+   * The retries that stay in {@code newest} after they have ended, oldest first. Guarded by its own
+   * monitor.
+   */
   private final Queue<SendAttempt> remembered = new ArrayDeque<>();
 
   /**
@@ -93,7 +97,7 @@ public final class SendDeduplicator {
   /**
    * Handles one send attempt of a message that is visible immediately.
    *
-   * @param store stores the message like any other; does not throw
+   * @param store stores the message without deduplication; does not throw
    */
   CompletionStage<SendReceipt> send(
       SendRequest request,
@@ -114,7 +118,9 @@ public final class SendDeduplicator {
         end);
   }
 
-  /** Handles one send attempt whose bytes stay valid after the call. */
+  /**
+   * Handles one send attempt whose message bytes stay valid after the call, and so need no copy.
+   */
   CompletionStage<SendReceipt> send(Write write, boolean repeated) {
     CompletableFuture<Void> end = new CompletableFuture<>();
     CompletableFuture<Void> earlier = newest.put(write.uniqueKey(), end);

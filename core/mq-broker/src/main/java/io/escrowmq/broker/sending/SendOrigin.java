@@ -24,7 +24,10 @@ public enum SendOrigin {
   DEVICE,
   /** A row of an application's intake table. */
   INTAKE,
-  /** A message that is already visible at another site, so its delay or transaction is over. */
+  /**
+   * A message that a link copies from another site. The message was visible there, so its delay and
+   * transaction properties are ignored.
+   */
   LINK,
 
   /** An output record of a stream application. */
@@ -65,7 +68,10 @@ public enum SendOrigin {
         : PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
   }
 
-  /** Returns the error for a half message, or for a delay that this origin does not support. */
+  /**
+   * Returns the error for a kind of message that this origin does not support: a half message or,
+   * for some origins, a delayed message.
+   */
   public BrokerException unsupportedKind() {
     return switch (this) {
       case BATCH -> illegalBatch("a message in a batch can be neither delayed nor transactional");

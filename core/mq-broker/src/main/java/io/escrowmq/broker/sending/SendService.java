@@ -43,8 +43,9 @@ import java.util.concurrent.CompletionStage;
 public final class SendService implements SendServices {
 
   /**
-   * The number in a send key that is built from a unique key. It distinguishes such keys from the
-   * idempotency keys that applications choose, whose numbers start at 0.
+   * The {@code number} of a {@code SendKey} that is built from a message's unique key. The value
+   * distinguishes such keys from the idempotency keys that applications choose, whose numbers start
+   * at 0.
    */
   private static final int UNIQUE_KEY_NUMBER = -1;
 
@@ -90,8 +91,8 @@ public final class SendService implements SendServices {
 
   /**
    * Returns a pipeline whose sends share one write, if the engine stores record batches. Such an
-   * engine treats messages as bytes. Other engines get one write for each send, because a database
-   * may reject one row, which would fail the other messages too.
+   * engine never rejects a message for its content. Other engines get one write for each send,
+   * because a database may reject one row, which would fail the other messages too.
    */
   @Override
   public SendPipeline pipeline() {
@@ -112,7 +113,10 @@ public final class SendService implements SendServices {
     };
   }
 
-  /** Adds a plain message to the group. Any other message is written after the group. */
+  /**
+   * Adds a plain message to the {@code AppendGroup}. For any other message, flushes the collected
+   * messages first to keep the order, and then writes the message separately.
+   */
   private CompletionStage<SendReceipt> sendInGroup(SendRequest request, AppendGroup group) {
     dependencies.admissionControl().checkOpen();
     TopicConfig topic = dependencies.topics().find(request.topic());

@@ -120,8 +120,8 @@ public record BrokerSettings(
    *
    * @param autoCreate whether a send to an unknown topic creates the topic, and a heartbeat of an
    *     unknown group creates the group
-   * @param queues the queue count of the auto-creation template; an auto-created topic gets the
-   *     lesser of this and the count that the producer requests
+   * @param queues the queue count of the template topic for auto-creation; an auto-created topic
+   *     gets the lesser of this and the count that the producer requests
    * @param maxReconsumeTimes the number of retries after the first attempt before a message becomes
    *     a dead letter, unless the client specifies otherwise
    * @param delayLevels the delays of levels 1, 2 and so on
@@ -178,7 +178,7 @@ public record BrokerSettings(
     private static final int KIB = 1024;
     private static final int MIB = KIB * KIB;
 
-    /** Generous limits for one server with a 1 GB heap. */
+    /** The default limits, sized for a heap of 1 GB. */
     public static final Limits DEFAULT =
         new Limits(
             4 * MIB,
@@ -236,9 +236,9 @@ public record BrokerSettings(
   }
 
   /**
-   * Validates numbers for the nested records. The method is not in {@link BrokerSettings}, because
-   * calling it there would initialize {@code BrokerSettings.DEFAULT} before the nested records' own
-   * defaults exist.
+   * Checks that a setting of a nested record is at least 1. The method is not in {@link
+   * BrokerSettings}, because calling it there would initialize {@code BrokerSettings.DEFAULT}
+   * before the nested records' own defaults exist.
    */
   private static final class Positive {
     static void require(String setting, long value) {

@@ -9,7 +9,9 @@ import java.util.Set;
 /** The naming rules for topics and groups (source: Apache RocketMQ 4.x/5.x topic rules). */
 public final class TopicNames {
 
-  /** The template that producers name for auto-creation. */
+  /**
+   * The template topic, which a RocketMQ producer names in a send that may auto-create its topic.
+   */
   public static final String TEMPLATE = "TBW102";
 
   /** The topic to which clients send their traces. */

@@ -31,7 +31,11 @@ import java.util.stream.Stream;
 
 /** The stream applications of a broker, all cached in memory. Thread-safe. */
 final class ApplicationRegistry {
-  /** An upper bound on the membership changes of one application per millisecond. */
+  /**
+   * An application's assignment revision starts at the current time multiplied by this factor, so
+   * that revisions keep increasing across restarts. The factor is an upper bound on the membership
+   * changes per millisecond.
+   */
   private static final int REVISIONS_PER_MS = 1_000;
 
   private final StreamEngine.Dependencies dependencies;
@@ -161,7 +165,10 @@ final class ApplicationRegistry {
     return started;
   }
 
-  /** Protects the state of an SQL job from an application that has the same name by mistake. */
+  /**
+   * Rejects an application that has the name of an SQL job but is not that job, so that the
+   * application cannot change the job's state.
+   */
   private void checkNotNamedAfterJob(String name, Plan plan) {
     GroupConfig group = dependencies.checks().groups().stored(name);
     if (group != null

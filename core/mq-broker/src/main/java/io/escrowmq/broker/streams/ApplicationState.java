@@ -27,8 +27,8 @@ import java.util.function.Predicate;
  */
 final class ApplicationState {
   /**
-   * How long a rejection is reported. An instance whose commit was rejected retries sooner than
-   * this.
+   * How long operators see the reason for a rejected commit. The instance retries sooner than this,
+   * so a lasting cause stays visible.
    */
   private static final long REFUSAL_REPORT_MS = 10_000;
 
@@ -36,7 +36,7 @@ final class ApplicationState {
   final ReentrantLock changeLock = new ReentrantLock();
 
   /**
-   * True once a commit has misreported a row's size. From then on, the reported size of every
+   * True once a commit has misreported a state row's size. From then on, the reported size of every
    * changed row is verified.
    */
   volatile boolean verifyAllSizes;

@@ -118,7 +118,11 @@ final class CommitOutputEncoder {
     }
   }
 
-  /** Applies the rules that depend only on the topic, which the entries of a batch then skip. */
+  /**
+   * Creates the {@code Target} for the first output to a topic or repartition step. Applies the
+   * admission rules that depend only on the topic, so that they need not be repeated for each entry
+   * of a record batch.
+   */
   private Target targetOf(Commit.Output first) {
     if (first.handedOver()) {
       Target target =
@@ -155,7 +159,10 @@ final class CommitOutputEncoder {
             || dependencies.admission().admitsUnchanged(given, true, requireNonNull(target.topic)));
   }
 
-  /** Returns false if the message is too large for a batch. */
+  /**
+   * Adds the message to the queue's open record batch, or starts a new batch. Returns false if the
+   * message does not fit even into an empty batch.
+   */
   private boolean addToBatch(Target target, int queue, Commit.Output output, String properties) {
     ByteBuffer body = ByteBuffer.wrap(output.body());
     OpenBatch open = target.open[queue];
@@ -220,7 +227,10 @@ final class CommitOutputEncoder {
     appends.add(new Mutation.Append(record.queueId(), record));
   }
 
-  /** Rejects reserved properties, such as a delay, which a result would not honor. */
+  /**
+   * Rejects reserved properties, such as a delay, which would have no effect on a stream's output
+   * message.
+   */
   private static String checkedProperties(String text) {
     if (text.isEmpty()) {
       return text;

@@ -19,8 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the messages of one cursor and encodes them as events. The entries of a record batch are
- * encoded without building a message for each. An instance serves one cursor of one request.
+ * Reads one queue from a cursor's offset on, and encodes the messages as events for a stream
+ * application. The entries of a record batch are encoded without building a message for each. An
+ * instance serves one cursor of one request.
  */
 final class EventPacker {
   /** The size of a typical event in a response, excluding its body. */

@@ -94,8 +94,8 @@ final class FetchWaiters {
   }
 
   /**
-   * Wakes the requests of an application's idle instances, whose progress another instance waits
-   * for.
+   * Wakes the requests that an application registered as {@code idle}. Called when another instance
+   * waits for the watermarks of those instances.
    */
   void wakeIdle(String application) {
     waiters.stream()

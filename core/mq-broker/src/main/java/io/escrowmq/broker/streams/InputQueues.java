@@ -25,8 +25,8 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
   }
 
   /**
-   * Returns a time of the first message at or after an offset, or {@link Long#MAX_VALUE} if there
-   * is none.
+   * Returns the timestamp that {@code time} extracts from the first message at or after an offset,
+   * or {@link Long#MAX_VALUE} if there is no such message.
    */
   long firstTimeMs(QueueId queue, long offset, Function<Message, Long> time) {
     QueueBounds bounds = bounds(queue);
@@ -51,8 +51,8 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
   }
 
   /**
-   * Returns the initial rows of the tasks that start after a topic's archived messages. The other
-   * tasks need no row.
+   * Returns initial task rows that skip a topic's archived messages. A queue without archived
+   * messages needs no row, because its task starts at the oldest message.
    */
   List<TaskRow> startingAtLocal(String topic, ApplicationRow application) {
     List<QueueId> archived = of(topic).stream().filter(it -> archivedBelow(it) > 0).toList();
@@ -63,8 +63,8 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
   }
 
   /**
-   * Returns the time from which a new task's queue counts as idle: the store time of the oldest
-   * local input message, or else the clock.
+   * Returns the time from which a new task's queue counts as idle: the store time of the
+   * application's oldest input message outside the archive, or the current time if there is none.
    */
   long firstArrivalMs(ApplicationRow application) {
     return application.plan().inputs().stream()

@@ -51,7 +51,8 @@ record StateStoreDeleter(StreamTables tables, ApplicationState application) {
   }
 
   private void deleteIn(TaskName partition) {
-    // Fence the owner first, so that the rows do not change during the scan.
+    // Deleting no rows still rewrites the task row. That fences the task's owner, so that the state
+    // rows do not change during the scan.
     delete(partition, List.of());
     byte[] applicationPrefix = StreamTables.prefix(application.name()).toArray();
     for (byte[] prefix : StoreDeletion.prefixes(application.row(), partition.number())) {

@@ -19,8 +19,8 @@ final class StoreFrontier {
   private static final long MAX_STORE_LEAD_MS = 1_000;
 
   /**
-   * A batch that changes nothing, and is written only for its receipt. No task has the key in its
-   * precondition.
+   * A batch that changes nothing, and is written only for its receipt. Its precondition always
+   * holds, because no task row has that key.
    */
   private static final WriteBatch BARRIER =
       WriteBatch.of(
