@@ -71,7 +71,8 @@ final class ActiveSubscription {
 
   /**
    * Returns whether the message at this offset must wait until the subscription's retained messages
-   * have been sent. Only messages that are older than the subscription are delivered before them.
+   * have been sent. Only messages that are older than the subscription are delivered before the
+   * retained messages.
    */
   boolean sendsRetainedBefore(QueueId queue, long offset) {
     return retainedAfter != null && (backlog == null || !backlog.contains(queue, offset));

@@ -13,7 +13,10 @@ final class CatchUpCursor {
   final ConnectedSession session;
   final TopicFeed feed;
 
-  /** Messages below these offsets arrived while the session was disconnected. */
+  /**
+   * The head reader's offsets when the session began to lag. QoS 0 messages below these offsets are
+   * skipped, because they arrived while the session was disconnected.
+   */
   final QueueOffsets liveFrom;
 
   /** For each queue, the offset of the next message to deliver to the session. */
@@ -50,9 +53,9 @@ final class CatchUpCursor {
   }
 
   /**
-   * Advances the cursor, and ends the catch-up if the cursor has reached the newest messages. A
-   * cursor that only advances does not mark the stored session as changed, because each delivery of
-   * QoS 1 or 2 has done so.
+   * Advances the cursor, and ends the catch-up if the cursor has reached the newest messages.
+   * Advancing alone does not mark the session for the next checkpoint, because each delivery of a
+   * QoS 1 or 2 message has already marked it.
    */
   void moveTo(QueueOffsets offsets) {
     cursor.advanceTo(offsets);
@@ -64,7 +67,8 @@ final class CatchUpCursor {
 
   /**
    * Stops the cursor before a message that the session cannot accept yet. If the cursor has
-   * advanced, this topic moves to the end of the session's lagging topics.
+   * advanced, its topic moves to the end of {@code ConnectedSession.catchUpCursors}, so that the
+   * session's other lagging topics are served first.
    */
   void stopAt(QueueOffsets offsets) {
     inCurrentPage = false;

@@ -20,8 +20,9 @@ public record ConnectRequest(
   /**
    * The message that is published if the client disconnects unexpectedly.
    *
-   * @param delaySeconds the delay after the disconnect. The will is cancelled if the client resumes
-   *     its session earlier, and published earlier if the session ends
+   * @param delaySeconds the delay after the disconnect. If the client resumes its session within
+   *     the delay, the will is cancelled; if the session ends within the delay, the will is
+   *     published at that time
    */
   public record Will(DeviceMessage message, long delaySeconds) {}
 }

@@ -58,7 +58,7 @@ final class ConnectedSession {
    * The attributes that are constant during a connection.
    *
    * @param publisherId see {@link SessionKey#publisherId}
-   * @param stored whether the session has a row
+   * @param stored whether the session is persistent, that is, stored in a table row
    * @param sinceMs the time of the connect
    * @param quotaSlot counts the connection against the user's quota
    */

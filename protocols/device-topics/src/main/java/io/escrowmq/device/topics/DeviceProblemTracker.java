@@ -21,8 +21,9 @@ final class DeviceProblemTracker {
   private static final int MAX_ENTRIES = 1_000;
 
   /**
-   * The number of consecutive takeovers that suggests a shared client id. A client that reconnects
-   * after a network failure also takes over its own session, but less often.
+   * The number of consecutive takeovers of a session that suggests that several devices use the
+   * same client id. A client that reconnects after a network failure also takes over its own
+   * session, but less often.
    */
   private static final int SUSPICIOUS_TAKEOVERS = 3;
 
@@ -68,7 +69,10 @@ final class DeviceProblemTracker {
     }
   }
 
-  /** Records a problem if the amount that a user requests is near the limit or above it. */
+  /**
+   * Records a problem if {@code amount}, such as a user's number of sessions or filters, has
+   * reached {@code DeviceQuota.WARNING_PERCENT} of the limit.
+   */
   void recordUse(DeviceQuota.Limit limit, String user, long amount) {
     long percent = Math.min(100, amount * 100 / limit.value());
     if (percent >= DeviceQuota.WARNING_PERCENT) {

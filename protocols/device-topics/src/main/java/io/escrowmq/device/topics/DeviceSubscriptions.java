@@ -65,8 +65,9 @@ final class DeviceSubscriptions {
   }
 
   /**
-   * Adds a subscription whose topics have been opened for reading. If the subscription exceeds a
-   * memory limit for filters, closes the topics again and throws.
+   * Adds a subscription. Unless its filter is shared, the caller has opened the filter's topics
+   * with {@code TopicFeedRegistry.open}. If the subscription exceeds a memory limit for filters,
+   * closes the topics again and throws.
    *
    * @throws BrokerException with {@link ErrorCode#THROTTLED}
    */
@@ -172,7 +173,8 @@ final class DeviceSubscriptions {
    * Checks the filters of a packet against the limits, without adding a filter.
    *
    * @param refusals for each request, the reason why it is already rejected
-   * @return these refusals, and those of the limits
+   * @return a copy of {@code refusals} that also has an error for each filter that would exceed a
+   *     limit
    */
   List<Optional<BrokerException>> checkLimits(
       ConnectedSession session,

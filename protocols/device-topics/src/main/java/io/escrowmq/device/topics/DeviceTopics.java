@@ -150,7 +150,10 @@ public final class DeviceTopics implements AutoCloseable {
     return sessionContext.quotas();
   }
 
-  /** Begins to write the messages of {@link SessionHandle#publishBuffered}. Never blocks. */
+  /**
+   * Starts to write the messages that {@link SessionHandle#publishBuffered} has buffered to the
+   * store. Never blocks.
+   */
   public void flush() {
     sessionContext.services().writeBuffer().flush();
   }
@@ -206,7 +209,7 @@ public final class DeviceTopics implements AutoCloseable {
     return sessionContext.messageClock().isExpired(message);
   }
 
-  /** Adds the gauges and counters for metrics. Cheap. */
+  /** Adds the gauges and counters of the device sessions to the map. Does not read the store. */
   public void addTo(Map<String, Long> statistics) {
     statistics.put(
         "sessions-connected", sessionEventLoop.sessionLifecycle.sessionRegistry.connected());

@@ -10,7 +10,10 @@ import java.util.Optional;
  * Thread-safe.
  */
 record FilterMemory(DeviceQuota quota) {
-  /** Counts the bytes, or returns the error for the client if they exceed a limit. */
+  /**
+   * Charges the bytes to the session's user. If that would exceed a limit, charges nothing and
+   * returns the error for the client.
+   */
   Optional<BrokerException> reserve(ConnectedSession session, long bytes) {
     return quota
         .tryAdd(session.identity.key().user(), bytes)

@@ -38,8 +38,9 @@ final class GroupConsumer {
   private static final int MAX_POP_MESSAGES = 32;
 
   /**
-   * The maximum size of the messages from one POP response that are kept in memory. Of further
-   * messages only the store position is kept, and they are read again at delivery.
+   * The maximum size of the messages from one POP response that are kept in memory. For the
+   * messages beyond this size, only the store position is kept, and the message is read again at
+   * delivery.
    */
   private static final int MAX_BUFFERED_BYTES = 16 << 10;
 

@@ -34,8 +34,8 @@ final class GroupLeases {
   private static final long RENEWAL_INTERVAL_MS = 10_000;
 
   /**
-   * The consumer does not fetch for this long before and after its leases expire, so that other
-   * members get the released messages.
+   * The consumer does not fetch from this long before until this long after its leases expire, so
+   * that the expired messages go to other members and not back to this consumer.
    */
   private static final long HANDOVER_MS = 2_000;
 
@@ -81,7 +81,10 @@ final class GroupLeases {
     return new SessionRow.InQueue(delivery.queue(), delivery.offset());
   }
 
-  /** Adds fetched messages. A message that the client already has only gets its new lease. */
+  /**
+   * Adds fetched messages. If a message has already been sent to the client and is unacknowledged,
+   * only its lease is replaced.
+   */
   void add(List<Leased> messages) {
     if (!messages.isEmpty() && (isEmpty() || remainingMs() <= 0)) {
       leasedAtMs = sessionContext.steadyMs();
@@ -160,8 +163,8 @@ final class GroupLeases {
   }
 
   /**
-   * Renews the leases if the client has made progress, or is ready for a message whose lease has
-   * expired.
+   * Renews the leases, at most once per {@code RENEWAL_INTERVAL_MS}, if the client has acknowledged
+   * a message since the last renewal, or has room for a waiting message whose lease has expired.
    */
   void renewIfDue() {
     if (isEmpty()) {

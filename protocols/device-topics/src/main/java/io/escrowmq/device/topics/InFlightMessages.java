@@ -133,7 +133,9 @@ final class InFlightMessages {
     return byId.size();
   }
 
-  /** Returns the number of messages that have been sent on the current connection. */
+  /**
+   * Returns the number of unacknowledged messages that have been sent on the current connection.
+   */
   int sentCount() {
     return byId.size() - unsent;
   }
@@ -143,7 +145,7 @@ final class InFlightMessages {
     return unsent > blocked.size();
   }
 
-  /** Marks a message that currently cannot be resent. */
+  /** Marks a message that currently cannot be resent, because its topic is unreadable. */
   void block(InFlightMessage inFlightMessage) {
     blocked.add(inFlightMessage);
   }

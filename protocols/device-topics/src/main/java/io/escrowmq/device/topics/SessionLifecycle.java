@@ -203,8 +203,7 @@ final class SessionLifecycle {
   }
 
   /**
-   * Queues the write of the session's state. Returns false if the state exceeds {@code
-   * SessionStore.MAX_BYTES} or otherwise does not fit into its rows.
+   * Queues the write of the session's state. Returns false if the state is too large to be stored.
    */
   private boolean write(ConnectedSession session, long expirySeconds, long awaySinceMs) {
     SessionStore store = sessionContext.sessionStore();

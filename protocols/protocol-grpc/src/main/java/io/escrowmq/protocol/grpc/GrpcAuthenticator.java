@@ -26,7 +26,7 @@ final class GrpcAuthenticator {
   private static final Metadata.Key<String> LANGUAGE = headerKey("x-mq-language");
   private static final Metadata.Key<String> VERSION = headerKey("x-mq-client-version");
 
-  /** The maximum length of a client id. */
+  /** The maximum length of the headers with the client's id, language and version. */
   private static final int MAX_HEADER_CHARS = 255;
 
   private static final InetSocketAddress UNKNOWN_ADDRESS =

@@ -32,8 +32,8 @@ final class AclSignatureVerifier {
   static final Set<String> FIELDS = Set.of(ACCESS_KEY, SIGNATURE, "SecurityToken");
 
   /**
-   * Clients up to this version (4.9.3) add the field {@link #LATE_KEY_FLAG} after signing, so the
-   * signature does not cover it.
+   * The version ordinal of release 4.9.3. Clients up to that release add the field {@link
+   * #LATE_KEY_FLAG} after signing, so the signature does not cover it.
    */
   private static final int LATE_KEY_FLAG_UP_TO = 399;
 
@@ -41,7 +41,8 @@ final class AclSignatureVerifier {
 
   /**
    * Zone-aware clients add this field and {@link #ZONE_MODE} after signing. A retried request
-   * already has both fields when it is signed again, so both forms of the signature are accepted.
+   * already has both fields when it is signed again, so a signature is accepted with or without
+   * them.
    */
   private static final String ZONE_NAME = "__ZONE_NAME";
 

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Dispatches the requests of RocketMQ's admin tools, mqadmin and the dashboard. Blocking. */
 final class AdminRequestDispatcher {
 
-  /** Requests that have no effect here. They succeed so that scripts can continue. */
+  /**
+   * The codes of RocketMQ maintenance requests that this server does not need. They do nothing and
+   * report success, so that operators' scripts can continue.
+   */
   static final Set<Integer> NO_OP_REQUESTS =
       Set.of(
           RequestCodes.DELETE_TOPIC_IN_NAMESRV,

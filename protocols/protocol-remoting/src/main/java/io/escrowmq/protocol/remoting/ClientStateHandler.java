@@ -58,8 +58,8 @@ final class ClientStateHandler {
     fields.put("IS_SUB_CHANGE", Boolean.toString(sendAll));
     // Only the light client reads the following fields.
     fields.put("recordBatches", "true");
-    // Mixed-mode topics are reported only for a heartbeat with one consumer group, because the
-    // light client sends a separate heartbeat for each group.
+    // Report the topics that the group both pulls and pops. Only a heartbeat with one group gets
+    // them, because the light client sends a separate heartbeat for each group.
     if (effective.consumers().size() == 1) {
       List<String> mixed =
           services.groups().mixedModeTopics(effective.consumers().getFirst().group());
@@ -102,9 +102,9 @@ final class ClientStateHandler {
   }
 
   RemotingResponse consumerList(ConsumerList list, RemotingConnection from) {
-    // Tells the queue handover that this member is rebalancing, so that its next commit may be its
-    // last for a queue. The members are read afterwards, so that the client computes its assignment
-    // from a list that has every membership change known to the handover.
+    // A client lists the members when it rebalances. Tell the handover, which makes a queue's new
+    // owner wait for the old owner's last commit. Read the members afterwards, so that the list has
+    // every membership change that the handover knows.
     services.consuming().handover().shares(list.group(), from.clientId());
     List<String> members = services.groups().members(list.group());
     if (members.isEmpty()) {

@@ -15,7 +15,7 @@ final class ConnectionJsonEncoder {
     return member(new Producer(client.connection(), client.clientId()));
   }
 
-  /** Returns an element of a connection list. */
+  /** Returns one client's entry in the response that lists a group's connections. */
   static Object member(Producer client) {
     return object(
         "clientAddr", TopicRouteHandler.address(client.connection().remoteAddress()),
@@ -24,7 +24,7 @@ final class ConnectionJsonEncoder {
         "version", version(client.connection()));
   }
 
-  /** Returns an element of the table of all producers. */
+  /** Returns one producer's entry in the response to GET_ALL_PRODUCER_INFO. */
   static Object producer(Producer client) {
     return object(
         "clientId", client.clientId(),

@@ -109,7 +109,10 @@ final class ConsumerAdminHandler {
     }
   }
 
-  /** Collects the offsets that the consumers themselves report. */
+  /**
+   * Asks each connected member of the group, or only {@code onlyClient} if that is not empty, for
+   * its current offsets in the topic.
+   */
   private RemotingResponse status(String group, String topic, String onlyClient) {
     requirePermission(group, Action.GET);
     Map<String, String> fields = Map.of("group", group, "topic", topic);

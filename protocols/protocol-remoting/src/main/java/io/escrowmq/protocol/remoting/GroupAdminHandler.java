@@ -207,8 +207,8 @@ final class GroupAdminHandler {
   }
 
   /**
-   * Returns the topic, or nothing if the group has members and none of them subscribes to the
-   * topic.
+   * Returns a set with only the topic, or an empty set if the group has members and none of them
+   * subscribes to the topic.
    */
   private Set<String> ifSubscribed(String group, String topic) {
     List<GroupDirectory.Consumer> members = groups().consumers(group);

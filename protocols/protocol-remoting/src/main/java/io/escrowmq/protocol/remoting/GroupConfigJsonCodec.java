@@ -103,7 +103,10 @@ final class GroupConfigJsonCodec {
     return json;
   }
 
-  /** Returns a stored value as a boolean or a number, or the default if the value is neither. */
+  /**
+   * Parses the stored text of a group setting as a boolean or a number. Other text yields the
+   * setting's default, or is returned unchanged if the setting has no default.
+   */
   private static Object typedValue(String name, String value) {
     if (isBoolean(value)) {
       return Boolean.valueOf(value);

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Handles the requests of other sites, which {@code docs/formats/links.md} specifies. Never blocks.
+ * Handles the requests with which servers at other sites copy topics over a link ({@code
+ * docs/formats/links.md}). Never blocks.
  */
 final class LinkRequestHandler {
 

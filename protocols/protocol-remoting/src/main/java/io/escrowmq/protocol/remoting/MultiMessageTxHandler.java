@@ -34,7 +34,10 @@ final class MultiMessageTxHandler {
   private static final Map<String, String> CAPABILITIES =
       Map.of("addOpens", "true", "maxMessages", Integer.toString(JointServices.MAX_MESSAGES));
 
-  /** An upper bound for sequence numbers that no transaction reaches. */
+  /**
+   * The highest message sequence number that is accepted when a commit's list is parsed. It is far
+   * above the number of messages that a transaction can have.
+   */
   private static final int MAX_SEQUENCE_NUMBER = 100_000;
 
   private static final int MAX_QUOTED_LENGTH = 100;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class NameServerAdminHandler {
 
   /**
-   * RocketMQ's system topics. They do not exist here, but admin tools skip the topics in this list.
+   * RocketMQ's system topics. They do not exist on this server, but are reported as system topics
+   * so that admin tools skip them.
    */
   private static final List<String> RESERVED =
       List.of(
@@ -68,7 +69,7 @@ final class NameServerAdminHandler {
           RemotingResponse.success(Map.of("wipeTopicCount", setWritable(request, false)));
       case RequestCodes.ADD_WRITE_PERM_OF_BROKER ->
           RemotingResponse.success(Map.of("addTopicCount", setWritable(request, true)));
-      // Admin tools fail on an empty body.
+      // Returns one placeholder setting, because admin tools fail on an empty body.
       case RequestCodes.GET_NAMESRV_CONFIG -> {
         AdminRequestDispatcher.requireClusterPermission(services, Action.GET);
         yield RemotingResponse.success(Map.of(), "product=EscrowMQ\n".getBytes(UTF_8));

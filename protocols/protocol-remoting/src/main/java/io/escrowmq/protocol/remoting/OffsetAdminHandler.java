@@ -196,7 +196,7 @@ final class OffsetAdminHandler {
 
   /**
    * Returns, for each queue, the store times of the oldest, newest and last consumed message, and
-   * the group's delay.
+   * the age of the group's next unconsumed message.
    */
   private RemotingResponse timeSpan(String group, String topic) {
     Optional<TopicConfig> config = services.topics().configured(topic);

@@ -128,8 +128,8 @@ final class OffsetRequestHandler {
     long beginMs = request.longNumber("beginTimestamp");
     // Official clients derive the lower time bound from the id
     // (MessageClientIDSetter.getNearlyTimeFromID). That gives a wrong time for ids that they did
-    // not generate, such as those of enqueued messages. An id identifies one message, so ignoring
-    // the bound cannot return unwanted older messages.
+    // not generate, such as those of messages enqueued in PostgreSQL. An id identifies one message,
+    // so ignoring the bound cannot return unwanted older messages.
     MessageIndex.Query query =
         new MessageIndex.Query(
             request.text("topic"),

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the message references in the requests of POP consumers (source of names and formats:
- * Apache RocketMQ 5.x, request headers of the POP processors).
+ * Parses the receipt handles with which POP consumers identify the messages that they acknowledge
+ * or whose invisible time they change (source of names and formats: Apache RocketMQ 5.x, request
+ * headers of the POP processors).
  */
 final class PopHandleParser {
 

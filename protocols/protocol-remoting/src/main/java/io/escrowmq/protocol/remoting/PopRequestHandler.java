@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * Handles the requests of POP consumers. The client builds the receipt handle of each message from
  * fields of the response: the start offset of the queue, the pop time, the invisible time, the
  * revive queue number, and the queue and offset of the message. This server has no revive queues,
- * and uses that field for the generation of the lease.
+ * and sends the generation of the lease as the revive queue number.
  */
 final class PopRequestHandler {
 
@@ -40,8 +40,9 @@ final class PopRequestHandler {
   private static final int INIT_FROM_END = 1;
 
   /**
-   * The retry marker in the entries of a pop response. The marker is constant, because every
-   * message comes from the topic itself and never from a separate retry topic.
+   * The flag in each offset entry of a pop response that says whether the messages come from a
+   * retry topic. It is always 0, because every message comes from the topic itself and never from a
+   * separate retry topic.
    */
   private static final String NOT_A_RETRY = "0";
 

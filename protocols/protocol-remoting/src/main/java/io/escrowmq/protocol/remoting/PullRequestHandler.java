@@ -24,7 +24,7 @@ final class PullRequestHandler {
   /** The cap on the long-poll time. Official clients wait at most 30 s. */
   private static final long MAX_SUSPEND_MS = 60_000;
 
-  /** Bits of the {@code sysFlag} field of a pull request. */
+  /** This constant and the next three are bits of the {@code sysFlag} field of a pull request. */
   private static final int COMMITS_OFFSET = 1;
 
   private static final int MAY_WAIT = 2;

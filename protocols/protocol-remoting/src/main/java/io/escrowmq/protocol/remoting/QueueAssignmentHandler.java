@@ -39,7 +39,7 @@ final class QueueAssignmentHandler {
     this.routes = routes;
   }
 
-  /** Handles request 401, which sets the request mode of a group for a topic. */
+  /** Handles request 401, which sets whether a group consumes a topic by pull or by pop. */
   RemotingResponse setMode(JsonObject mode) {
     modes()
         .set(
@@ -51,7 +51,7 @@ final class QueueAssignmentHandler {
     return RemotingResponse.success();
   }
 
-  /** Handles request 402, which lists all request modes. */
+  /** Handles request 402, which lists the configured mode (pull or pop) of each group and topic. */
   RemotingResponse listModes() {
     Map<String, Map<String, Object>> byTopic = new LinkedHashMap<>();
     for (Mode mode : modes().all()) {
@@ -68,7 +68,7 @@ final class QueueAssignmentHandler {
     return RemotingResponse.json(object("messageRequestModeMap", byTopic));
   }
 
-  /** Handles request 400, which queries the assignment of a member. */
+  /** Handles request 400, which returns the queues that are assigned to one member of a group. */
   RemotingResponse queryAssignment(JsonObject request) {
     String group = request.text("consumerGroup");
     String topic = request.text("topic");

@@ -49,8 +49,8 @@ final class RemotingAuthenticator {
   }
 
   /**
-   * Verifies the signature of a request. Returns an error response unless a known user signed the
-   * request, or empty if processing may continue.
+   * Verifies the signature of a request. Returns empty if a known user signed the request or
+   * authentication is disabled, and otherwise the error response.
    */
   Optional<RemotingResponse> authenticate(RemotingCommand command, ByteBuffer body) {
     if (!enforced) {
@@ -99,8 +99,8 @@ final class RemotingAuthenticator {
 
   /**
    * Returns whether the request makes the connection count against the user's connection quota.
-   * Heartbeats do, because a consumer that may join its group but not pull would block the queues
-   * assigned to it.
+   * Heartbeats count too: otherwise a consumer over the quota could join its group, and be assigned
+   * queues that it may not pull.
    */
   private static boolean needsQuotaSlot(int code, RemotingRequest request) {
     return request instanceof RemotingRequest.Send

@@ -211,7 +211,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return ConnectionSerialExecutor.call(node.blocking(), task);
   }
 
-  /** Returns the pipeline for single sends. Only for use on the event loop. */
+  /**
+   * Returns the pipeline that combines this connection's single-message sends into shared writes.
+   * Only for use on the event loop.
+   */
   ConnectionSendPipeline sendPipeline() {
     return sendPipeline;
   }
@@ -335,8 +338,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     try {
       response = authenticator.dispatcherFor(command, request).handle(request, this);
     } catch (Throwable e) {
-      // Top-level handler: whatever is thrown, the request must get a response and leave the
-      // in-flight count.
+      // Top-level handler: whatever is thrown, the request must get a response and stop counting as
+      // in flight.
       response = CompletableFuture.failedFuture(e);
     }
     response.whenComplete((result, failure) -> {

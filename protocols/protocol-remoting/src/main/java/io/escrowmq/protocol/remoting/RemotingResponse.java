@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param remark the human-readable reason for a failure
  * @param fields the header fields
  * @param body the buffers that make up the body
- * @param fileRanges the files that have the same bytes as some buffers of the body, by index
+ * @param fileRanges maps the index of a body buffer to a file range with the same bytes, if there
+ *     is one, so that the buffer can be sent with {@code sendfile}
  * @param release releases the memory of the body; run exactly once, whether or not the response is
  *     encoded
  * @param closesConnection whether the connection is closed after this response

@@ -90,8 +90,8 @@ final class RemotingServer implements ProtocolServer {
 
   private void listen(ProtocolContext context) {
     RemotingSettings settings = node.settings();
-    // Bind this port and register it with the broker first, before the name server hands out the
-    // address.
+    // Bind and advertise the broker port before the name server port, so that the name server never
+    // hands out a route without the broker's address.
     if (settings.port() != RemotingSettings.NO_LISTENER) {
       listener.advertise(
           context, listener.bind("remoting", "port", settings.port(), this::initConnection));

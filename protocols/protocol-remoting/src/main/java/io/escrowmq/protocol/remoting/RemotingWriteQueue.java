@@ -49,7 +49,8 @@ final class RemotingWriteQueue {
   /**
    * An outbound frame.
    *
-   * @param fileRanges the files that have the same bytes as some buffers of the body, by index
+   * @param fileRanges maps the index of a body buffer to a file range with the same bytes, if there
+   *     is one, so that the buffer can be sent with {@code sendfile}
    * @param release run exactly once, whether or not the frame is sent
    */
   record Outbound(

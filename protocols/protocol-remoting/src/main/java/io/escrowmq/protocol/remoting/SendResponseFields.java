@@ -37,7 +37,7 @@ final class SendResponseFields extends AbstractMap<String, String> {
     if (receipt.recallHandle().isPresent()) {
       action.accept("recallHandle", receipt.recallHandle().get());
     }
-    // Clients read both fields without checking that they are present.
+    // Always send these two fields, because clients read them without a null check.
     action.accept("MSG_REGION", broker.region());
     action.accept("TRACE_ON", "true");
   }

@@ -23,7 +23,10 @@ final class StatsAdminHandler {
     this.services = services;
   }
 
-  /** Handles request 315. */
+  /**
+   * Handles request 315, which returns the statistic {@code name} for the topic or {@code
+   * topic@group} in {@code key}, over the last minute, hour and day.
+   */
   RemotingResponse handle(String name, String key) {
     Optional<Volume> found =
         switch (name) {
@@ -51,7 +54,7 @@ final class StatsAdminHandler {
   }
 
   private Optional<Volume> volume(Kind kind, String key) {
-    // Group names cannot contain '@'.
+    // Split topic@group at the last '@', because group names cannot contain that character.
     int at = kind == Kind.SENT ? -1 : key.lastIndexOf('@');
     String topic = at < 0 ? key : key.substring(0, at);
     return flow().of(kind, topic, at < 0 ? "" : key.substring(at + 1));

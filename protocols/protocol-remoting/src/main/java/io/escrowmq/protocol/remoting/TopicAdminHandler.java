@@ -63,7 +63,7 @@ final class TopicAdminHandler {
   }
 
   private static CreateTopic toCreateTopic(JsonObject topic) {
-    // In this request an attribute name may lack the prefix + (set) or - (remove), and is then set.
+    // Attribute names have the prefix + (set) or - (remove). Here a missing prefix means set.
     Map<String, String> changes = new LinkedHashMap<>();
     topic
         .textMap("attributes")
@@ -99,7 +99,10 @@ final class TopicAdminHandler {
         object("dataVersion", dataVersion(topics.hashCode()), "topicConfigTable", table));
   }
 
-  /** Returns a data version that is derived from a hash of the contents. */
+  /**
+   * Returns the {@code dataVersion} member of a topic or group list. Its counter is the hash of the
+   * list, so the version changes when the list does.
+   */
   static Object dataVersion(int contentHash) {
     return object(
         "counter", Integer.toUnsignedLong(contentHash), "stateVersion", 0, "timestamp", 0);
@@ -176,13 +179,17 @@ final class TopicAdminHandler {
     return Math.max(topic.readQueues(), topic.writeQueues());
   }
 
-  /** Returns the store time of the first message at or after an offset, or 0 outside the bounds. */
+  /**
+   * Returns the store time of the first message at or after an offset, or 0 if the offset is
+   * outside the queue's bounds.
+   */
   static long storeTimeMs(BrokerServices services, QueueId queue, long offset) {
     return storedAtMs(services, queue, offset).orElse(0);
   }
 
   /**
-   * Returns the store time of the first message at or after an offset, or empty outside the bounds.
+   * Returns the store time of the first message at or after an offset, or empty if the offset is
+   * outside the queue's bounds.
    */
   static OptionalLong storedAtMs(BrokerServices services, QueueId queue, long offset) {
     return offset < 0

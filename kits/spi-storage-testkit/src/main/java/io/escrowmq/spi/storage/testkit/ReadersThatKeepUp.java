@@ -9,7 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Simulates consumers without lag, so that any message may be deleted early when the disk is full.
+ * Simulates consumers without lag, so that the engine may delete any message before its retention
+ * ends when the disk is full.
  */
 public final class ReadersThatKeepUp implements QueueReaders {
 

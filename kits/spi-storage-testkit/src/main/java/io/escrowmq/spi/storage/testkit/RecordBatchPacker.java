@@ -22,7 +22,10 @@ public final class RecordBatchPacker {
 
   private RecordBatchPacker() {}
 
-  /** Like {@link Storage#write}. */
+  /**
+   * Like {@link Storage#write}, but first packs consecutive appends to one queue into record
+   * batches.
+   */
   public static CompletionStage<WriteReceipt> write(Storage storage, WriteBatch batch) {
     if (!storage.capabilities().contains(Capability.RECORD_BATCHES)) {
       return storage.write(batch);

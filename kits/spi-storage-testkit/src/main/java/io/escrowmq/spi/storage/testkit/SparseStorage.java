@@ -28,7 +28,8 @@ public class SparseStorage extends ForwardingStorage {
   }
 
   /**
-   * Hides the matching offsets of a queue. As in compaction, the queue's last message must stay.
+   * Hides the matching offsets of a queue. The predicate must not match the queue's last message,
+   * which compaction never removes either.
    */
   public void remove(QueueId queue, LongPredicate offsets) {
     removed.merge(queue, offsets, LongPredicate::or);

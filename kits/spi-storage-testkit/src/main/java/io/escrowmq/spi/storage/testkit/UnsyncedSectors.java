@@ -51,7 +51,8 @@ final class UnsyncedSectors {
   }
 
   /**
-   * Simulates that the kernel marks the dirty sectors as clean, so that no later force writes them.
+   * Simulates a failed force on Linux: the kernel marks the dirty sectors as clean, so that no
+   * later force writes them.
    */
   void markedCleanByFailure() {
     durable.forEach(markedClean::putIfAbsent);

@@ -38,8 +38,8 @@ final class HeartbeatBodyParser {
           case "CONSUME_FROM_FIRST_OFFSET", "CONSUME_FROM_MIN_OFFSET" -> ConsumeFrom.FIRST_OFFSET;
           case "CONSUME_FROM_TIMESTAMP" -> ConsumeFrom.TIMESTAMP;
           // Pull consumers get FIRST_OFFSET, so that the broker does not store the end offset for
-          // them. The official ones report CONSUME_FROM_LAST_OFFSET regardless of their setting,
-          // and choose their start offset themselves.
+          // them. Official pull consumers report CONSUME_FROM_LAST_OFFSET regardless of their
+          // setting, and choose their start offset themselves.
           default -> active ? ConsumeFrom.FIRST_OFFSET : ConsumeFrom.LAST_OFFSET;
         },
         data.objects("subscriptionDataSet").stream()

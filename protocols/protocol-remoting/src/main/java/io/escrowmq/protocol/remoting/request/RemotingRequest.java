@@ -41,7 +41,7 @@ public sealed interface RemotingRequest {
       implements RemotingRequest {}
 
   /**
-   * Requests 10, 310, 320, 324, 325 and 30030: a single message, several messages in the inner
+   * Requests 10, 310, 320, 324, 325 and 30030: a single message, several messages in RocketMQ's
    * batch encoding or in record batches, or the reply to a request-reply message.
    *
    * @param queue the target queue, or negative to let the server choose
@@ -151,7 +151,10 @@ public sealed interface RemotingRequest {
 
   /** A queue as clients identify it. */
   record QueueRef(String topic, String brokerName, int queue) {
-    /** Returns the form used in bodies, where a queue may also be the key of an object member. */
+    /**
+     * Returns the queue as a JSON object. RocketMQ's bodies use this object both as a value and as
+     * a map key.
+     */
     public Map<Object, Object> json() {
       return JsonWriter.object("brokerName", brokerName, "queueId", queue, "topic", topic);
     }

@@ -26,7 +26,8 @@ public final class RequestParser {
   }
 
   /**
-   * Returns the typed request. Requests that their handler parses are only classified.
+   * Returns the typed request. If the handler reads the request's fields itself, the result only
+   * wraps them; see {@code RemotingRequest.Unparsed}.
    *
    * @throws ProtocolException if a field or the body is missing or malformed
    */

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The listener rules of the remoting protocol. Only the first listener has the name server role,
- * and only listeners with a broker have the broker role.
+ * and a listener that is only a name server has no broker port.
  */
 public final class RemotingListeners implements ListenerRules {
 

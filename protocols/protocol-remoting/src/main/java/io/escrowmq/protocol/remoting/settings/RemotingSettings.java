@@ -58,7 +58,10 @@ public record RemotingSettings(
       long unsentBytes,
       Duration idle) {
 
-    /** Returns the amounts of unsent responses at which reading pauses and resumes. */
+    /**
+     * Returns the water marks for a connection's unsent response bytes: reading pauses above {@code
+     * outboundBytes}, and resumes below half of that.
+     */
     public WriteBufferWaterMark outbound() {
       return new WriteBufferWaterMark(outboundBytes / 2, outboundBytes);
     }

@@ -67,7 +67,10 @@ final class BinaryHeaderEncoder {
     return text == null ? ABSENT : text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Appends space, and returns its index. May replace the array. */
+  /**
+   * Extends the header by {@code length} bytes, and returns the index of the first of them. May
+   * replace {@code bytes} with a larger array.
+   */
   private int reserve(int length) {
     if (size + length > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + length));

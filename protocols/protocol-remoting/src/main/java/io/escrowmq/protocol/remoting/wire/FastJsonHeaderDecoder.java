@@ -22,8 +22,8 @@ final class FastJsonHeaderDecoder {
   private static final long HIGH_BITS = 0x8080808080808080L;
 
   /**
-   * The number of zero bytes after the header. They terminate any string and allow whole words to
-   * be read.
+   * The number of zero bytes after the header. They terminate any string and allow eight bytes to
+   * be read at once near the end.
    */
   private static final int PADDING = 2 * Long.BYTES;
 

@@ -20,7 +20,8 @@ public final class FileBackedFrameWriter {
 
   /**
    * Counts file regions towards a connection's unsent bytes, which Netty's default does not. A
-   * client that does not read could otherwise keep any number of segments from being deleted.
+   * client that does not read could otherwise keep any number of log segment files from being
+   * deleted.
    */
   public static final MessageSizeEstimator SIZE_ESTIMATOR =
       () -> {
@@ -42,7 +43,8 @@ public final class FileBackedFrameWriter {
   /**
    * Writes the frame.
    *
-   * @param ranges the files that have the same bytes as some buffers of the body, by index
+   * @param ranges maps the index of a body buffer to a file range with the same bytes; buffers
+   *     without an entry are copied
    * @param releaseBody run when the last part was sent or dropped
    */
   public static void write(

@@ -33,7 +33,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
    */
   private static final int READ_BYTES = 64 * 1024;
 
-  /** The number of checks of an incomplete frame before the frame times out. */
+  /**
+   * The frame timeout is divided into this many checks, so that periods in which the server has
+   * paused reading need not count.
+   */
   private static final int TIMEOUT_CHECKS = 10;
 
   private final FrameLimits limits;
@@ -159,8 +162,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   /**
-   * Handles an incomplete or oversized frame. Returns null to wait for more bytes, or a rejected
-   * frame if the frame is too long or no memory is available.
+   * Handles an incomplete or oversized frame. Returns null to wait for more bytes, or a frame that
+   * carries only the header and a refusal if the frame is too long or no memory is available.
    */
   private @Nullable RemotingFrame unfinished(
       ByteBuf in, int length, int headerBytes, boolean allowed) {
@@ -283,7 +286,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     memory.free();
   }
 
-  /** Decodes a header without its fields and remark, which may be of any length. */
+  /** Decodes the fixed fields of a header of any length, skipping the field map and the remark. */
   private static RemotingCommand decodeFixedFields(HeaderEncoding encoding, ByteBuf header) {
     return switch (encoding) {
       case JSON -> JsonHeaderCodec.decodeFixedFields(header);

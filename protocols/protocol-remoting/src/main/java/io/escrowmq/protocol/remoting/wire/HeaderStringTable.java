@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Interns the names and values that occur in most headers, to avoid allocating them for each
  * request. This is only an optimization. A string is compared as up to three 8-byte words, padded
- * with zero bytes, which none of the strings contains.
+ * with zero bytes. No interned string contains a zero byte.
  */
 final class HeaderStringTable {
   private static final VarHandle WORDS =
@@ -37,8 +37,8 @@ final class HeaderStringTable {
   private static final int SLOTS = 1 << SLOT_BITS;
 
   /**
-   * An open-addressing hash table of the strings; the parallel arrays hold their words. Never
-   * modified after initialization.
+   * An open-addressing hash table of the strings; {@code FIRST}, {@code SECOND} and {@code THIRD}
+   * hold each string's three 8-byte words at the same index. Never modified after initialization.
    */
   private static final String[] KNOWN = new String[SLOTS];
 

@@ -107,7 +107,9 @@ public final class RequestCodes {
   public static final int AUTH_GET_ACL = 3009;
   public static final int AUTH_LIST_ACL = 3010;
 
-  /** EscrowMQ extensions; no RocketMQ release uses codes from 30000 to 30999. */
+  /**
+   * The first of EscrowMQ's own request codes; no RocketMQ release uses codes from 30000 to 30999.
+   */
   public static final int OPEN_TRANSACTION = 30_001;
 
   public static final int ADD_TO_TRANSACTION = 30_002;
@@ -142,7 +144,7 @@ public final class RequestCodes {
   /**
    * Restores the full request code from a binary header, which has only 16 bits for the code: POP
    * requests (200050..200079 and 200151) arrive truncated to their low 16 bits. Other codes, and
-   * those of JSON headers, are returned unchanged.
+   * POP codes that are already complete, are returned unchanged.
    */
   public static int restore(int code) {
     int full = (200_050 & 0xFFFF_0000) | (code & 0xFFFF);

@@ -30,8 +30,7 @@ public final class ResponseCodes {
   public static final int POLICY_NOT_EXIST = 3002;
 
   /**
-   * Response codes of EscrowMQ's extension requests; no RocketMQ release uses codes from 30000 to
-   * 30999.
+   * The first of EscrowMQ's own response codes; no RocketMQ release uses codes from 30000 to 30999.
    */
   public static final int TRANSACTION_NOT_FOUND = 30_101;
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Verifies that all contents of a store can be listed and copied into another store, of the same or
- * a different engine, and that operation continues there unchanged.
+ * a different engine, and that the copy then handles reads and writes as the original would.
  */
 public abstract class CopyContract extends StorageContract {
 
@@ -282,8 +282,8 @@ public abstract class CopyContract extends StorageContract {
 
   @Test
   void restoredMessagesAreAsOldAsTheyWere() {
-    // Tolerate more retained bytes than usual, because an engine may be able to delete the messages
-    // of one batch only together.
+    // Allow more expired bytes to remain than usual: the copy writes many messages per batch, and
+    // an engine may be unable to delete part of a batch.
     long slackBytes = engine().retentionSlackBytes() + WRITTEN_TOGETHER_BYTES;
     int count = (int) (3 * slackBytes / BODY_BYTES) + 10;
     appendSized(ORDERS, count, BODY_BYTES);

@@ -45,10 +45,11 @@ import java.util.concurrent.locks.LockSupport;
  * acknowledgement, and the messages that a reader has seen. It exits when its parent process has
  * ended.
  *
- * <p>With a {@link #PAUSE} file, the program expects its disk to become full: batches rejected for
- * that reason are retried, and a thread whose batch fails otherwise starts no further batch.
- * Retention is not run, because a full disk would cause early deletion. Once the file exists, each
- * thread reports when all of its batches have completed.
+ * <p>If the variable {@link #PAUSE} names a pause file, the program expects its disk to become
+ * full: batches rejected for that reason are retried, and a thread whose batch fails otherwise
+ * starts no further batch. Retention is not run, because a full disk would cause early deletion.
+ * Once the pause file exists, each thread stops writing and reports when all of its batches have
+ * completed.
  */
 record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Path> pause) {
   /** The environment variable that names a file whose existence stops all writing. */

@@ -54,7 +54,9 @@ final class CrashLedger {
 
   record MessageLocation(QueueId queue, long offset, long position) {}
 
-  /** Returns the ids that are still held, for the next round. */
+  /**
+   * Returns the ids of the undecided holds, which the next round's child may release or discard.
+   */
   List<HoldId> heldIds() {
     return held.keySet().stream().sorted().toList();
   }
@@ -247,8 +249,8 @@ final class CrashLedger {
   }
 
   /**
-   * An unacknowledged reschedule may or may not have been applied, so the result is read from the
-   * store.
+   * Records the hold's attributes after a reschedule. An unacknowledged reschedule may or may not
+   * have been applied, so its result is read from the store.
    */
   private void learnReschedule(
       Mutation.Reschedule change, @Nullable Outcome outcome, Storage storage) {

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /**
  * Generates the batches that one thread of the crash test writes. The child JVM writes them, and
  * the parent regenerates them from the same seed. Every append, hold and row carries a unique
- * marker, so that its effect can be identified. The plan releases or discards a hold only after the
- * hold must have been acknowledged, and only once. Not thread-safe.
+ * marker, so that its effect can be identified. The plan releases or discards a hold only once, and
+ * only so many batches after creating the hold that the hold must have been acknowledged. Not
+ * thread-safe.
  */
 final class CrashPlan {
 

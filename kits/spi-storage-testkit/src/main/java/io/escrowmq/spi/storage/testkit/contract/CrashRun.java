@@ -108,15 +108,16 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Kills the child the given time after it started to open its store, whether or not it is ready.
+   * Kills the child {@code ms} milliseconds after it started to open its store, whether or not it
+   * is ready.
    */
   CrashReport killAfterOpening(long ms) {
     return end(CrashReport.OPENING, ms, this::kill);
   }
 
   /**
-   * Kills the child the given time after it became ready, but not before its first acknowledgement,
-   * which may come later on a slow machine.
+   * Kills the child {@code ms} milliseconds after it has opened its store, but not before its first
+   * acknowledgement, which may come later on a slow machine.
    */
   CrashReport killAfterReady(long ms) {
     return end(CrashReport.ACKNOWLEDGED, ms, this::kill);
@@ -162,9 +163,9 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Cuts the power the given time after the child started to open its store or, unless {@code
-   * whileOpening} is set, after it became ready. Acknowledgements that the child reports after the
-   * cut are ignored, but its attempts still count.
+   * Cuts the power {@code ms} milliseconds after the child started to open its store if {@code
+   * whileOpening} is set, and otherwise that long after the store is open. Acknowledgements that
+   * the child reports after the cut are ignored, but its attempts still count.
    */
   CrashReport cutPower(PoweredDisk disk, boolean whileOpening, long ms) {
     return end(
@@ -218,7 +219,10 @@ record CrashRun(Process process, Path output, Path errors) {
         .until(() -> !process.isAlive() || hasOutputLine(prefix));
   }
 
-  /** Streams the file, because the expected line comes early and the file grows large. */
+  /**
+   * Returns whether a line of the child's output has the prefix. The file is streamed, because the
+   * expected line comes early and the file grows large.
+   */
   private boolean hasOutputLine(String prefix) throws IOException {
     try (var lines = Files.lines(output)) {
       return lines.anyMatch(line -> line.startsWith(prefix));

@@ -173,7 +173,10 @@ public abstract class DiskFaultContract extends StorageContract {
     }
   }
 
-  /** Verifies that the store rejects reads, because another member may have changed the data. */
+  /**
+   * Verifies that a replicated store rejects reads after its disk has failed, because another
+   * member may have taken over and changed the data.
+   */
   private static void assertRejectsReads(Storage storage, String what) {
     Awaitility.await(what)
         .atMost(Duration.ofSeconds(60))

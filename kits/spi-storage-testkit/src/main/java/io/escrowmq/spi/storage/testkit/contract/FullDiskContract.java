@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
  * becomes full at a random moment and often has free space again shortly afterwards; then the child
  * is killed. Every batch that the child started must complete in time, even if the store cannot
  * continue. Once the disk has free space, the store must open with all acknowledged data. While the
- * disk is full, the store must either open or report what is missing, but must never report
- * corruption. Half of the stores use the engine's default disk limits, and the others run into the
- * device's own "no space left" error.
+ * disk is full, the store must either open or fail with an error that names a remedy, but must
+ * never report corruption. Half of the stores use the engine's default disk limits, and the others
+ * run into the device's own "no space left" error.
  *
  * <p>This suite is for engines with files and is not part of {@link WholeContract}. {@code
  * escrowmq.full.rounds} sets the number of rounds (3 by default). {@code escrowmq.seed} reproduces
@@ -38,7 +38,10 @@ public abstract class FullDiskContract {
   private static final int ROUNDS_PER_STORE = 5;
   private static final int MAX_PHASE_MS = 1_200;
 
-  /** The default timeout of the official clients, plus a margin for a busy machine. */
+  /**
+   * How long the child's batches may take to complete: the default timeout of the official clients,
+   * plus a margin for a busy machine.
+   */
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path scratch;
@@ -147,7 +150,10 @@ public abstract class FullDiskContract {
     }
   }
 
-  /** Opening may fail, but the engine must not mistake a lack of space for corruption. */
+  /**
+   * Opens the store on the full disk. Opening may fail, but the engine must not mistake a lack of
+   * space for corruption.
+   */
   private void openWhileFull(StoreSetup storeSetup) {
     try (StorageFixture fixture = fixture(storeSetup)) {
       fixture.open();

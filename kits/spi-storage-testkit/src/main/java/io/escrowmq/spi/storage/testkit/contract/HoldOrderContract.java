@@ -78,7 +78,10 @@ public abstract class HoldOrderContract extends StorageContract {
             Bytes.EMPTY));
   }
 
-  /** Returns the parked holds with the given key, scanning in steps. */
+  /**
+   * Returns the parked holds with the given key, examining at most {@code scanLimit} holds per call
+   * to the store.
+   */
   private List<HoldId> withKey(String key, Optional<HoldId> after, int scanLimit) {
     List<HoldId> found = new ArrayList<>();
     Optional<HoldId> at = after;

@@ -191,8 +191,8 @@ public abstract class IndexContract extends StorageContract {
   }
 
   /**
-   * The unique ids of a batch are consecutive, and an engine may store less than one index row per
-   * id.
+   * An engine may index the consecutive unique ids of a batch with one shared row. Each id must
+   * still find its own message.
    */
   @Test
   void everyIdOfABatchFindsItsMessageAlsoAfterARestart() {

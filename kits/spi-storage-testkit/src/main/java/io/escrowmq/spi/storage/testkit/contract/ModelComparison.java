@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Compares the store under test with the model. Positions and row versions are engine-specific, so
- * they are translated: each model value must always correspond to the same engine value, and no two
- * model values to the same one.
+ * Compares the store under test with the model, the in-memory reference engine. Positions and row
+ * versions are engine-specific, so they are translated: each model value must always correspond to
+ * the same engine value, and no two model values to the same one.
  */
 final class ModelComparison {
 
@@ -86,7 +86,9 @@ final class ModelComparison {
     }
   }
 
-  /** Compares a result that needs no translation. */
+  /**
+   * Verifies that both stores give the same result, for results without positions or row versions.
+   */
   static void same(String what, Storage model, Storage engine, Function<Storage, Object> answer) {
     assertThat(answer.apply(engine)).as(what).isEqualTo(answer.apply(model));
   }
@@ -198,7 +200,10 @@ final class ModelComparison {
     }
   }
 
-  /** A one-to-one mapping that is built up as values are encountered. */
+  /**
+   * A one-to-one mapping from the model's positions or row versions to the engine's, which is built
+   * up as values are encountered.
+   */
   private static final class Translation {
     private final String what;
     private final Map<Long, Long> toEngine = new HashMap<>();

@@ -45,7 +45,10 @@ public abstract class PowerCutContract {
   /** Returns the engine under test. Its options must not depend on a directory outside the disk. */
   protected abstract EngineUnderTest engine();
 
-  /** Returns the database that the engine needs. */
+  /**
+   * Returns the external process, such as a database server, that the engine needs on the same
+   * disk; by default none.
+   */
   protected Companion companion() {
     return Companion.NONE;
   }

@@ -192,7 +192,10 @@ final class PowerCutRunner implements AutoCloseable {
         run.seed());
   }
 
-  /** Called if the JVM shuts down in the middle of a test. */
+  /**
+   * Kills the companion and all child processes. Called if the JVM shuts down in the middle of a
+   * test.
+   */
   private void killAll() {
     companion.kill();
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);

@@ -188,7 +188,7 @@ final class PoweredDisk implements AutoCloseable {
     unmount(shell);
   }
 
-  /** Retries, because a killed process may take a moment to exit. */
+  /** Unmounts the directory. Retries, because a killed process may take a moment to exit. */
   private static void unmount(Path mounted) {
     Awaitility.await("unmounting " + mounted)
         .atMost(TIMEOUT)

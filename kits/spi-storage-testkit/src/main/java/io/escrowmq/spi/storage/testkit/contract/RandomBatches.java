@@ -36,8 +36,8 @@ final class RandomBatches {
           new QueueId("restored", 1));
 
   /**
-   * The number of leading queues that receive normal writes. The other queues receive only restored
-   * messages.
+   * The number of queues at the start of {@code QUEUES} that receive normal writes. The other
+   * queues receive only restored messages.
    */
   private static final int LIVE_QUEUES = 5;
 
@@ -80,8 +80,8 @@ final class RandomBatches {
   }
 
   /**
-   * Returns the n-th id. Both halves vary, and the order of the ids differs from the order of their
-   * numbers.
+   * Returns the n-th id. Both 64-bit halves of the id vary with n, and the order of the ids differs
+   * from the order of their numbers.
    */
   static HoldId idOf(int number) {
     return new HoldId(number % 7 - 3, number * 0x9E3779B97F4A7C15L);
@@ -185,7 +185,8 @@ final class RandomBatches {
 
   /**
    * A batch that is not yet bound to a store. Row versions and epochs differ between engines, so
-   * preconditions only state whether they refer to the current one.
+   * preconditions use the placeholder {@code CURRENT}, which {@code resolve} replaces with each
+   * store's own value.
    */
   record PlannedBatch(List<Mutation> mutations) {
 

@@ -246,8 +246,8 @@ public abstract class ReadContract extends StorageContract {
   }
 
   /**
-   * Appends in batches of four, because the readers poll without pause and keep the processors busy
-   * for as long as the commits take.
+   * Appends in batches of four to reduce the number of commits, because the test's readers
+   * busy-poll until all messages are written.
    */
   private void fillByFours(int count) {
     for (int first = 0; first < count; first += 4) {

@@ -370,7 +370,10 @@ public abstract class RetentionContract extends StorageContract {
     assertThat(readAll(ORDERS)).extracting(Message::queueOffset).contains(kept);
   }
 
-  /** Registers readers without lag that keep the given offsets, and runs retention. */
+  /**
+   * Registers readers without lag, and runs retention. The function {@code keptFrom} answers {@code
+   * QueueReaders.keptFrom}: the offsets from which messages must not be deleted.
+   */
   private Registration retainWith(UnaryOperator<Map<QueueId, Long>> keptFrom) {
     StubReaders readers = new StubReaders();
     readers.read.put(ORDERS, Long.MAX_VALUE);

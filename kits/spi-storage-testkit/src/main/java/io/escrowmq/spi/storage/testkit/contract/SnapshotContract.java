@@ -158,8 +158,8 @@ public abstract class SnapshotContract extends StorageContract {
   }
 
   /**
-   * Writes batches that each contain two messages, a hold, a decision about an earlier hold, and
-   * the batch count.
+   * Writes batches that each contain two messages, a hold, a decision about an earlier hold, and a
+   * row with the writer's number of batches so far.
    */
   private void write(int writer, CountDownLatch busy, AtomicBoolean done) {
     for (int batch = 0; batch < MAX_BATCHES && !done.get(); batch++) {

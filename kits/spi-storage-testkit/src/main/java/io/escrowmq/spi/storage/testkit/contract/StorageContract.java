@@ -51,7 +51,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 public abstract class StorageContract {
 
-  /** Two queues of one topic and one of another. */
+  /**
+   * The default queue of the tests. {@code ORDERS_1} is a second queue of its topic, and {@code
+   * PAYMENTS} a queue of another topic.
+   */
   protected static final QueueId ORDERS = new QueueId("orders", 0);
 
   protected static final QueueId ORDERS_1 = new QueueId("orders", 1);
@@ -138,7 +141,7 @@ public abstract class StorageContract {
     return apply(appendOf(queue, text));
   }
 
-  /** Appends m0, m1 and so on. */
+  /** Appends messages with the bodies "m0", "m1" and so on to {@code ORDERS}. */
   final List<Outcome> appendNumbered(int count) {
     return IntStream.range(0, count).mapToObj(i -> append(ORDERS, "m" + i)).toList();
   }
@@ -225,7 +228,7 @@ public abstract class StorageContract {
     return all;
   }
 
-  /** Returns an empty in-memory store that uses the same clock. */
+  /** Returns an empty in-memory store that shares the clock of the store under test. */
   final InMemoryStorage model(UnaryOperator<StorageSettings> overrides) {
     StorageSettings settings = StorageSettings.defaults(scratch("the model has no files"));
     return InMemoryStorage.openInline(

@@ -9,9 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies the consistency of an engine's declaration of the failures that its writes survive.
- * Other suites verify that the declaration is true: {@link CrashContract} for kills of the server,
- * and {@code PowerCutContract} for power cuts.
+ * Verifies that {@code Storage.survives}, with which an engine declares the failures that its
+ * writes survive, is consistent across durability levels. Other suites verify that the declaration
+ * is true: {@link CrashContract} for kills of the server, and {@code PowerCutContract} for power
+ * cuts.
  */
 public abstract class SurvivalContract extends StorageContract {
 
@@ -52,8 +53,7 @@ public abstract class SurvivalContract extends StorageContract {
   }
 
   /**
-   * The kit runs on one machine, and only an engine with replicas can survive the loss of that
-   * machine.
+   * An engine without replicas must not declare that its writes survive the loss of the machine.
    */
   @Test
   void nothingIsClaimedThatNoSuiteProves() {

@@ -22,7 +22,7 @@ final class SystemCalls {
   /** {@code EXT4_IOC_SHUTDOWN}: stops the file system immediately, as if its device were lost. */
   private static final long SHUTDOWN = 0x8004587DL;
 
-  /** The journal is not flushed. */
+  /** The flag for {@code SHUTDOWN} that stops the file system without flushing its journal. */
   private static final int NO_LOG_FLUSH = 2;
 
   /** {@code SYNC_FILE_RANGE_WRITE}: starts writing dirty pages without waiting for completion. */

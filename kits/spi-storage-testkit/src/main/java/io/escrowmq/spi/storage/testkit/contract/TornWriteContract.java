@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Verifies how an engine that manages its own files handles damaged log files. A record that was
- * being written at a power loss is truncated silently, whatever remains of it. Damage to
- * acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading or
- * verification) or has no effect: it never yields wrong data or a silent gap. {@code
+ * being written at a power loss must be dropped without an error, whatever remains of that record.
+ * Damage to acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading
+ * or verification) or has no effect: it never yields wrong data or a silent gap. {@code
  * escrowmq.torn.samples} sets the number of positions tried for each kind of damage (25 by
  * default). With {@code -Descrowmq.campaign=true}, every position and every bit is tried.
  */
@@ -125,7 +125,7 @@ public abstract class TornWriteContract extends StorageContract {
     UNCHANGED,
     /** Arbitrary bytes left by the device. */
     GARBAGE,
-    /** The file ends. */
+    /** There is no remainder: the file is truncated after the written part. */
     ENDS;
 
     void damage(Path store, Change record, byte[] old, int cut, Random random) throws IOException {
@@ -180,8 +180,8 @@ public abstract class TornWriteContract extends StorageContract {
   }
 
   /**
-   * Verifies that the store returns correct data or reports corruption. A gap is allowed only where
-   * an engine cannot be expected to detect that a record existed.
+   * Verifies that the store returns correct data or reports corruption. Only the batches in {@code
+   * Expectation.mayBeLost} may be missing without an error.
    */
   private void openDamaged(Path damaged, String what, Expectation expected) {
     try (StorageFixture reopened = new StorageFixture(engine(), damaged)) {
