@@ -1,7 +1,8 @@
 package io.escrowmq.saga;
 
 /**
- * The result of answering or refusing a step that is {@link StepCall#answerLater answered later}.
+ * The result of answering or refusing a step whose function has called {@link
+ * StepCall#answerLater}.
  */
 public enum AnswerOutcome {
   /** The step was waiting, and takes this answer or refusal when the transaction commits. */

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * The token with which an application answers a step later; see {@link StepCall#token}. It contains
- * only a digest of the token that the server expects in replies. The holder therefore cannot reply
- * to the server directly, which would bypass the step's row in {@code escrow_step}.
+ * only a digest of the token that the server expects in replies. A holder of this token therefore
+ * cannot reply to the server directly, which would bypass the step's row in {@code escrow_step}.
  *
  * @param id the key of the step's row
  * @param proof a digest of the server's token
@@ -34,7 +34,10 @@ record AnswerToken(String step, String id, String proof) {
     return new AnswerToken(parts.group(1), parts.group(2), parts.group(3));
   }
 
-  /** Throws {@link IllegalArgumentException} unless this token was made from the server's token. */
+  /**
+   * Throws {@link IllegalArgumentException} unless {@code proof} is the digest of {@code
+   * serverToken}.
+   */
   void requireMadeFrom(String serverToken) {
     if (!MessageDigest.isEqual(proofOf(serverToken).getBytes(UTF_8), proof.getBytes(UTF_8))) {
       throw invalid();

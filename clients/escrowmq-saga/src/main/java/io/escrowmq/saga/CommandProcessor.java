@@ -32,7 +32,8 @@ record CommandProcessor(
   /**
    * Processes a command.
    *
-   * @param replies receives the reply, and before that a failure if the attempt times out
+   * @param replies receives the reply; if the attempt times out, first receives a failure reply as
+   *     soon as the timeout expires
    */
   void process(Received message, JsonMembers command, Consumer<StepReply> replies) {
     StepInterceptor.Command call =

@@ -24,7 +24,7 @@ public final class Done {
 
   /**
    * Whether the step has an answer. False for a step that was left out, comes later or runs in
-   * parallel with this one.
+   * parallel with the step whose command is being built.
    */
   public boolean has(String step) {
     return answers.has(step) || tooLarge.contains(step);

@@ -30,7 +30,7 @@ public final class EscrowSagas {
   private final PayloadCodec payloadCodec;
   private final StepServer stepServer;
 
-  /** Creates an instance, which opens no connections of its own. */
+  /** Creates an instance that uses the client's connections. */
   public EscrowSagas(EscrowClient client, SagaJson json) {
     this.client = client;
     this.payloadCodec = new PayloadCodec(json);
@@ -170,8 +170,8 @@ public final class EscrowSagas {
 
   /**
    * Serves an {@link Step#outside} step without a database. The external provider must give the
-   * guarantees that the table would: one effect for each id, and no effect for an id that was
-   * undone, even if the undo arrived first.
+   * guarantees that the table {@code escrow_step} would: one effect for each id, and no effect for
+   * an id that was undone, even if the undo arrived first.
    */
   public Subscription serve(Step<?, ?> step) {
     return stepServer.serve(step, Optional.empty());
@@ -186,15 +186,15 @@ public final class EscrowSagas {
   }
 
   /**
-   * Sets the application's name, which operators see if two services use one step name. Only the
-   * name identifies a service that has no database.
+   * Sets the application's name, which operators see if two services use one step name. A service
+   * without a database is identified by this name alone.
    */
   public void setApplicationName(String name) {
     stepServer.setApplication(name);
   }
 
   /**
-   * Answers a step that is {@link StepCall#answerLater answered later}, in a transaction of the
+   * Answers a step whose function has called {@link StepCall#answerLater}, in a transaction of the
    * step's database. This instance must serve the step. The call can be repeated safely.
    *
    * @param token the step's {@link StepCall#token}
@@ -220,8 +220,8 @@ public final class EscrowSagas {
   }
 
   /**
-   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps.
-   * See {@link #answer(String, Object)}.
+   * Refuses a step that waits for its answer: the step is undone, and so are the saga's earlier
+   * steps. See {@link #answer(String, Object)}.
    *
    * @param reason the reason that {@link SagaEnd} reports
    * @throws IllegalStateException also if the step follows the pivot

@@ -17,7 +17,7 @@ public interface LocalTransactions {
 
   /** The function of a step that a transaction may call. */
   enum Purpose {
-    /** None: the transaction only changes the step's row. */
+    /** No function: the transaction only accesses the table {@code escrow_step}. */
     FENCE,
     /** The step's own function. */
     STEP,

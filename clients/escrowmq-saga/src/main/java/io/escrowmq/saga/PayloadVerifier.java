@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * depends neither on the library nor on its settings. Stateless.
  *
  * <p>An unknown field alone is no loss, because a reader may need only part of a command. A missing
- * field alone is no loss either, because the field may be optional. Both in one object indicate a
- * renamed field.
+ * field alone is no loss either, because the field may be optional. But an object with both an
+ * unknown and a missing field indicates a rename, which is a loss.
  */
 final class PayloadVerifier {
   private static final int MAX_DEPTH = 64;
@@ -290,8 +290,8 @@ final class PayloadVerifier {
    * Reports a probable rename if an object with unknown members also has fields that received no
    * value.
    *
-   * @param explained the number of fields that may only appear to be missing, because they received
-   *     a blank value under a name that an annotation gives them
+   * @param explained how many of the {@code missing} fields may in fact have been sent, with a
+   *     blank value and under a different JSON name that an annotation assigns
    */
   private Optional<String> renamed(Set<String> unknown, List<String> missing, int explained) {
     return missing.size() <= explained

@@ -74,7 +74,8 @@ record PendingAnswers(Sender server) {
               + token.step()
               + " follows the pivot, so it cannot be refused: answer it instead");
     }
-    // Sent before the write, so that a caller that ignores a failed send commits no change.
+    // Ask the server to repeat the command. Do so before writing the row, so that a caller that
+    // ignores a failed send commits no change.
     server.send(
         address.text("broker"),
         "{\"token\":" + address.json("token") + ",\"pending\":true,\"again\":true}");

@@ -60,7 +60,10 @@ public final class Saga<T> {
     PIVOT
   }
 
-  /** The definition of a step. {@code atStart} is null if the step's command is composed later. */
+  /**
+   * The definition of a step. {@code atStart} builds the command when the saga starts; it is null
+   * if the command is built from earlier answers when the step begins.
+   */
   private record StepDefinition<T>(
       String name,
       Position position,
@@ -214,7 +217,9 @@ public final class Saga<T> {
     return name;
   }
 
-  /** Returns the topic to which the server sends a {@link SagaEnd} for each of these sagas. */
+  /**
+   * Returns the topic to which the server sends a {@link SagaEnd} when a saga with this name ends.
+   */
   public String endTopic() {
     return name + "-ended";
   }
@@ -232,9 +237,9 @@ public final class Saga<T> {
   }
 
   /**
-   * Returns the body of the message to {@link #TOPIC} that starts a saga. The server's validation
-   * is also applied here, because a start that is enqueued in a database reaches the server only
-   * after the commit.
+   * Returns the body of the message to {@link #TOPIC} that starts a saga. This method validates the
+   * start as the server does, because a start that is enqueued in a database reaches the server
+   * only after the commit, too late to report an error.
    *
    * @param key distinguishes the saga from others with this name; 1 to 255 characters
    */
@@ -301,7 +306,10 @@ public final class Saga<T> {
     return "{\"name\":" + JsonElement.quote(step.name()) + command + position + within + "}";
   }
 
-  /** Builds the command that the server requests. */
+  /**
+   * Answers the server's request for a step's command, by running the step's function on the saga's
+   * input and the earlier answers.
+   */
   StepReply compose(JsonMembers request, PayloadCodec payloadCodec) {
     String step = request.text("step");
     BiFunction<T, Done, ? extends @Nullable Object> function = composers.get(step);

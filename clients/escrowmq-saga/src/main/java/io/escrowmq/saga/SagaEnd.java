@@ -38,7 +38,10 @@ public record SagaEnd(
     }
   }
 
-  /** Accepts null details, which a JSON library passes for a message that has no such member. */
+  /**
+   * Replaces null details by empty ones. A JSON library passes null if the message has no member
+   * {@code details}.
+   */
   public SagaEnd {
     details = Objects.requireNonNullElse(details, Details.NONE);
   }
@@ -49,7 +52,7 @@ public record SagaEnd(
   }
 
   /**
-   * Parses the body of such a message.
+   * Parses the body of a message on the topic {@code NAME-ended}.
    *
    * @throws IllegalArgumentException if the body is that of another kind of message
    */
@@ -64,7 +67,10 @@ public record SagaEnd(
         end.has("answers") ? detailsOf(end) : Details.NONE);
   }
 
-  /** Returns the answers in an end or in a compose request. */
+  /**
+   * Reads the steps' answers from a saga's end message, or from the server's request to build a
+   * step's command.
+   */
   static Details detailsOf(JsonMembers message) {
     return new Details(
         message.has("repeated") && Boolean.parseBoolean(message.text("repeated")),

@@ -130,8 +130,8 @@ final class SagaResultClient {
    * Looks the saga up on all brokers. Fails if no broker has the saga and a broker does not
    * respond.
    *
-   * @param waitMs the long-poll time, which is used only if there is exactly one broker. Several
-   *     brokers would each hold the request although only one of them can have the saga
+   * @param waitMs the long-poll time, which is used only if there is exactly one broker. With
+   *     several brokers, those that do not have the saga would hold their requests needlessly
    */
   private CompletableFuture<Optional<Report>> find(long waitMs) {
     return wire.knownBrokers(Saga.TOPIC)

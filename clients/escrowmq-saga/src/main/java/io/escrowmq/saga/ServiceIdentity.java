@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Identifies the service of a step to the server, which reports two services that use one step
- * name. A service is identified by its database or, if it has none, by its name. Thread-safe.
+ * Identifies the service of a step to the server, so that the server can warn if two different
+ * services serve the same step name. A service is identified by its database or, if it has none, by
+ * its name. Thread-safe.
  */
 final class ServiceIdentity {
   private static final Logger log = LoggerFactory.getLogger(ServiceIdentity.class);

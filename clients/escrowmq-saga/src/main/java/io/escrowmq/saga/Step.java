@@ -50,8 +50,8 @@ public final class Step<C, A> {
   }
 
   /**
-   * The arguments that an undo or a confirmation uses. The others are not read from JSON, and are
-   * passed as null.
+   * The arguments that an undo or a confirmation uses. Unused arguments are not read from JSON, and
+   * are passed as null.
    */
   public enum Arguments {
     /** Only the {@link StepCall}. */
@@ -145,8 +145,9 @@ public final class Step<C, A> {
 
   /**
    * Declares that the undo handles both a reservation and a complete effect, and distinguishes them
-   * by {@link StepCall#reserved}. This is needed when a release adds or removes the confirmation:
-   * without the declaration, undoing a step that the other release executed fails.
+   * by {@link StepCall#reserved}. This is needed when a new release of the service adds or removes
+   * the confirmation: without the declaration, one release fails to undo a step that the other
+   * release executed.
    */
   public Step<C, A> undoAcrossVersions() {
     return with(Trait.UNDO_ACROSS_VERSIONS);
@@ -260,7 +261,10 @@ public final class Step<C, A> {
     return undo != null;
   }
 
-  /** Whether the undo removes the step's effect, rather than leaving it. */
+  /**
+   * Whether the step has a real undo, as opposed to {@code nothingToUndo} or {@code
+   * cannotBeUndone}.
+   */
   boolean undoRemovesEffect() {
     return undo != null && !traits.contains(Trait.NOTHING_TO_UNDO);
   }

@@ -22,7 +22,7 @@ final class StepAttempt {
   /** The thread that is in the application's function. Guarded by this. */
   private @Nullable Thread caller;
 
-  /** Guarded by this. */
+  /** Set when the function has timed out. Guarded by this. */
   private @Nullable TimeoutException timeout;
 
   /** Runs tasks after a delay. */
@@ -36,7 +36,8 @@ final class StepAttempt {
    * Creates an attempt.
    *
    * @param broker the name of the broker that sent the command
-   * @param onTimeout reports a timeout at once, because the function may ignore its interruption
+   * @param onTimeout called as soon as the timeout expires, because the application's function may
+   *     ignore the interrupt and keep running
    */
   StepAttempt(
       JsonMembers command, String broker, Timer timer, Consumer<TimeoutException> onTimeout) {
@@ -63,8 +64,9 @@ final class StepAttempt {
   }
 
   /**
-   * Returns the failure to report. After a timeout, the rollback on the aborted connection fails
-   * too, and its exception would hide the timeout.
+   * Returns the timeout if the attempt has timed out, and otherwise {@code failure}. After a
+   * timeout, the rollback on the aborted connection fails too, and its exception would hide the
+   * timeout.
    */
   synchronized Throwable causeOf(Throwable failure) {
     return timeout == null ? failure : timeout;

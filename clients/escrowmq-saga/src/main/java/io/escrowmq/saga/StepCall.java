@@ -59,7 +59,7 @@ public final class StepCall {
 
   /**
    * In an undo or a confirmation, returns whether the step was {@link #committed} by a version of
-   * the service that has a confirmation, and therefore has only reserved.
+   * the service that has a confirmation, so that the step's effect is only a reservation.
    */
   public boolean reserved() {
     return reserved;

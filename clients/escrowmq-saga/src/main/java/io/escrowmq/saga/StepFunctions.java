@@ -53,7 +53,10 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
     }
   }
 
-  /** Returns a later answer as JSON, after verifying that it fits the step's answer type. */
+  /**
+   * Serializes the answer given to a step that called {@code answerLater}, after verifying that it
+   * fits the step's answer type.
+   */
   String writeLaterAnswer(@Nullable Object answer) {
     boolean typed = step.definition().answer() instanceof Class<?> type && type.isInstance(answer);
     return write(answer, !typed);

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 public interface StepInterceptor {
 
   /**
-   * A command for a step or for a saga's two-parameter function.
+   * A command for a step, or a request to build a step's command from earlier answers.
    *
    * @param message the message, whose properties include those of the saga's start
    * @param saga the saga's name

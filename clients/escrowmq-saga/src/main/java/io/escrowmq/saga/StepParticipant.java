@@ -52,8 +52,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     JsonMembers command = attempt.command();
     boolean mayRefuse = !command.text("place").equals("after-pivot");
     if (mayRefuse && StepReply.attemptOf(command) > maxAttempts(command)) {
-      // Refuse the step without running it. The last permitted attempt timed out or could not store
-      // its refusal.
+      // The attempts are used up, so refuse the step without running it. This happens if the last
+      // permitted attempt timed out or could not store its refusal.
       return replyFor(close(attempt, StepReply.reason(exhausted()), false));
     }
     try {
@@ -72,8 +72,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     boolean last =
         attempt.command().text("action").equals("do")
             && StepReply.attemptOf(attempt.command()) >= maxAttempts(attempt.command());
-    // Apply the policy's refuseOn types only if the application's function ran. An earlier failure
-    // to lock the row or to parse the command must not match those types.
+    // Apply the policy's refuseOn types only if the application's function ran. A failure to lock
+    // the row or to parse the command is no refusal, even if it has one of those types.
     return (attempt.reachedApplication() ? policy : StepRetryPolicy.DEFAULT)
         .refusalIn(failure)
         .or(() ->
@@ -199,8 +199,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     Fence.Row result = functions.run(attempt, null);
     Fence.Row row = update(attempt, old -> isOpen(old) ? result : old);
     if (row.state() == Fence.State.CLOSED || row.state() == Fence.State.ABORTED) {
-      // The step was closed while it ran without a lock. Undo it now, because an earlier undo may
-      // have reached the external provider before this call did.
+      // The step was refused or undone while its function ran without a lock. Undo it now, because
+      // a concurrent undo may have reached the external provider before the function's call did.
       functions.followUp(attempt, true, BEGUN, null);
     }
     return row;

@@ -9,8 +9,8 @@ import java.time.Duration;
  * @param members the JSON members that every server accepts, without the token
  * @param extension further JSON members, each preceded by a comma. They are sent only if the
  *     command has an attempt number, which older servers omit
- * @param feature the name of the feature that requires the extension, for the failure that an older
- *     server gets instead; empty if the extension is optional
+ * @param feature the name of a feature that older servers lack; such a server gets a failure that
+ *     names the feature, instead of this reply. Empty if the reply suits every server
  */
 record StepReply(String members, String extension, String feature) {
   static final StepReply DONE = done(PayloadCodec.NULL, false);
@@ -37,7 +37,10 @@ record StepReply(String members, String extension, String feature) {
     return new StepReply("\"failed\":" + reason(reason));
   }
 
-  /** Returns a failure after which the server waits for the given time: zero to one day. */
+  /**
+   * Returns a failure reply that makes the server wait {@code retryAfter} (zero to one day) before
+   * the next attempt.
+   */
   static StepReply failed(String reason, Duration retryAfter) {
     return new StepReply(
         failed(reason).members, ",\"retryAfterMs\":" + retryAfter.toMillis(), "a retry policy");

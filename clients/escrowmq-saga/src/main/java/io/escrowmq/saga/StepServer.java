@@ -184,7 +184,8 @@ final class StepServer {
   private AnswerOutcome decide(
       StepParticipant participant, Connection connection, AnswerToken token, Fence.Row row)
       throws SQLException {
-    // An answer may arrive before the step's own transaction has committed.
+    // The answer may arrive before the step's own transaction has committed, so wait for that
+    // transaction.
     participant.awaitFirstAttempt(connection, token.id());
     return pendingAnswers.decide(connection, token, row);
   }

@@ -2,7 +2,10 @@ package io.escrowmq.saga;
 
 import org.jspecify.annotations.Nullable;
 
-/** Casts deserialized values. A value that was read as a type has that type or its wrapper type. */
+/**
+ * Casts deserialized values. The casts are safe, because a value that was deserialized as {@code T}
+ * is an instance of {@code T} or, for a primitive, of its wrapper class.
+ */
 final class UncheckedCasts {
   private UncheckedCasts() {}
 

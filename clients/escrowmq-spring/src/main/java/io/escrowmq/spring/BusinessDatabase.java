@@ -124,7 +124,8 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Returns the table behind {@code escrowmq_send}, if rows may be inserted without the function.
+   * Returns the table behind {@code escrowmq_send}, if the application may insert rows directly
+   * instead of calling that function.
    */
   Optional<IntakeTable> intake() throws SQLException {
     if (!canEnqueue()) {
@@ -201,8 +202,8 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Returns whether the table does not exist. PostgreSQL reports 42P01, the others 42S02, and H2
-   * also 42S03 and 42S04.
+   * Returns whether the table does not exist. PostgreSQL reports the SQLSTATE 42P01; MySQL, MariaDB
+   * and H2 report 42S02; H2 also uses 42S03 and 42S04.
    */
   private static boolean isMissing(SQLException e) {
     String state = String.valueOf(e.getSQLState());

@@ -36,12 +36,13 @@ public final class ClientLogFilter extends TurboFilter {
       @Nullable String text,
       Object @Nullable [] values,
       @Nullable Throwable failure) {
-    // Some of the client's loggers are not named after classes, for example RocketmqRemoting.
+    // Some of the client's loggers have no package in their name, for example RocketmqRemoting. Put
+    // them under org.apache.rocketmq too.
     String name = logger.getName();
     org.slf4j.Logger own = LoggerFactory.getLogger(name.contains(".") ? name : PARENT + name);
     org.slf4j.event.Level same = org.slf4j.event.Level.valueOf(level.toString());
     if (text == null) {
-      // This call only checks whether the level is enabled.
+      // A call without a text only asks whether the level is enabled.
       return own.isEnabledForLevel(same) ? FilterReply.ACCEPT : FilterReply.DENY;
     }
     Object[] present = values == null ? NONE : values;
@@ -60,8 +61,8 @@ public final class ClientLogFilter extends TurboFilter {
   }
 
   /**
-   * Returns whether no server is reachable. The client wraps this failure when it looks up a topic
-   * route.
+   * Returns whether no server is reachable. In a route lookup, the client wraps the {@code
+   * RemotingException} in an {@code IllegalStateException}.
    */
   private static boolean isServerUnreachable(Throwable failure) {
     return failure instanceof RemotingException

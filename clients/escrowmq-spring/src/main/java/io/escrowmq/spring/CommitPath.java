@@ -36,8 +36,8 @@ interface CommitPath {
   }
 
   /**
-   * Connects if this application may have undecided transactions whose check-backs no other
-   * instance answers.
+   * Connects if an earlier run of the application may have left undecided transactions, so that
+   * their check-backs are answered.
    */
   default void resume() {}
 

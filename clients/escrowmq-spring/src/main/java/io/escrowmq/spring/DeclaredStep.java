@@ -24,8 +24,8 @@ record DeclaredStep(
   LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
     MethodTransaction usual = database.defaultTransaction();
     return new LocalTransactions() {
-      // This overload stores the answer of a step that is answered later. The caller may already
-      // hold a connection, so the connection limit does not apply.
+      // This overload is used to store the answer of a step that called answerLater(). The caller
+      // may already hold a connection, so the connection limit does not apply.
       @Override
       public <T> T run(Work<T> work) throws Exception {
         return usual.run(work::on);

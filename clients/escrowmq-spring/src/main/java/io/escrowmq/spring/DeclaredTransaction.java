@@ -38,8 +38,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * The transaction that a method declares, read as Spring reads it. Spring ignores the settings of a
- * method that joins a transaction, so the starter must begin its transaction with these settings.
+ * The transaction that a method declares, read as Spring reads it. The starter begins the
+ * transaction before it calls the method, and Spring ignores the settings of a method that only
+ * joins a transaction. The starter must therefore apply those settings itself.
  *
  * @param interceptor the advice that applies the declaration; empty if the bean has no proxy
  */

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Inserts one row per message in the transaction itself; see {@code docs/enqueue.md}.
  *
- * @param table present if rows may be inserted without the function
+ * @param table present if rows may be inserted directly, without calling {@code escrowmq_send}
  */
 record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) implements CommitPath {
 
@@ -73,7 +73,10 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
     }
   }
 
-  /** Inserts a message through the function, which validates it. */
+  /**
+   * Inserts a message through {@code escrowmq_send}, which validates it, and returns the message
+   * id.
+   */
   private static String send(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(SEND)) {
       statement.setString(1, message.topic());

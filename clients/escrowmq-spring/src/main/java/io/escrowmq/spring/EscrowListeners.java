@@ -37,7 +37,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the {@link EscrowListener} methods of all beans, and delivers messages to them while the
- * application runs. It starts last and stops first.
+ * application runs. As a lifecycle bean, it starts last and stops first.
  */
 public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAware, SmartLifecycle {
 

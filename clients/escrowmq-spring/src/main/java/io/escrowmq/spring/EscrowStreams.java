@@ -17,8 +17,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Runs the application's {@link Topology} beans over its existing connections. It starts last and
- * stops first, except for listeners. Thread-safe.
+ * Runs the application's {@link Topology} beans over the connections of the application's {@code
+ * Outbox}. As a lifecycle bean, it starts just before the listeners and stops just after them.
+ * Thread-safe.
  *
  * <pre>{@code
  * long home = streams.of("page-counts").get(counts, "/home").orElse(0L);
@@ -54,8 +55,8 @@ public final class EscrowStreams implements SmartLifecycle {
 
   /**
    * Returns the instance of a topology, for reading its tables. It may be obtained and kept before
-   * the topology runs; until then its methods throw {@link IllegalStateException}. Closing it has
-   * no effect, because it stops with the application.
+   * the topology runs; until then its methods throw {@link IllegalStateException}. Closing the
+   * instance has no effect, because the topology stops with the application.
    *
    * @param application the name that was passed to {@link Topology#of}
    */

@@ -81,7 +81,10 @@ final class HalfMessagePath implements CommitPath {
     return parts.size() == 1 ? parts.get(0) : PendingMessages.all(parts);
   }
 
-  /** Returns a new transaction key, which names the journal that records the outcome. */
+  /**
+   * Returns a new transaction key, which starts with the name of the journal that records the
+   * outcome.
+   */
   String newKey() {
     return journalName + KEY_SEPARATOR + UUID.randomUUID().toString().replace("-", "");
   }
@@ -181,8 +184,8 @@ final class HalfMessagePath implements CommitPath {
   }
 
   /**
-   * Answers a check-back from the journal. Another application with its own journal may use the
-   * same group name, so a missing row says nothing about a transaction of another journal.
+   * Answers a check-back from the journal. A missing row means a rollback only if the key belongs
+   * to this journal, because another application with its own journal may use the same group name.
    */
   Outcome outcome(String key) {
     try {

@@ -93,8 +93,8 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
   }
 
   /**
-   * Rejects an undo or confirm method that returns a value, because the value would be ignored. An
-   * author who knows Seata might expect {@code false} to request a retry.
+   * Rejects an undo or confirm method that returns a value, because the value would be ignored. A
+   * developer who knows Seata's TCC might expect that returning {@code false} requests a retry.
    *
    * @param annotation the method's annotation, such as {@code @Undo}
    */
@@ -203,8 +203,9 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
 
   /**
    * Invokes the application's method, and returns its {@linkplain #finished finished} result.
-   * Clears the interrupt flag, which the method may have restored: the commit, the rollback and the
-   * reply still have to run on this thread. A closing client tracks its state without the flag.
+   * Clears the interrupt flag, which the method may have left set, because the commit, the rollback
+   * and the reply still have to run on this thread. Shutdown is unaffected: a closing client does
+   * not rely on the flag.
    */
   static @Nullable Object invoke(Callable<@Nullable Object> method) throws Exception {
     try {
@@ -219,7 +220,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
    * asynchronous return types, but cannot detect a future from a method that is declared to return
    * {@code Object}.
    *
-   * @throws ExecutionException if that work fails
+   * @throws ExecutionException if the future fails
    * @throws IllegalStateException if the result is work that has not started, such as a {@code
    *     Mono}
    */

@@ -21,8 +21,8 @@ public final class IncomingMessage {
   private final Received message;
 
   /**
-   * The official client's form of the message. Takes precedence once it exists, because an
-   * interceptor may have modified it.
+   * The message as the official client's {@code MessageExt}, created on demand. Once it exists,
+   * topic, body and headers are read from it, because an interceptor may have modified them.
    */
   private @Nullable OfficialMessage official;
 

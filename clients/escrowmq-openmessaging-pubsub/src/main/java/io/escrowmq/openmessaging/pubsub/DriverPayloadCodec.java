@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between objects and message bodies with the application's serializer and deserializer.
- * Without them, only UTF-8 strings and byte arrays are supported. Thread-safe if they are.
+ * Without them, only UTF-8 strings and byte arrays are supported. Thread-safe if the serializer and
+ * deserializer are.
  */
 final class DriverPayloadCodec {
 

@@ -98,8 +98,8 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
   }
 
   /**
-   * Parses a consumer's settings. The group is required, because each subscribing application must
-   * receive all messages of a topic.
+   * Parses a consumer's settings. The group id is required: applications that shared a default
+   * group would each receive only part of a topic's messages.
    */
   private static DriverSettings consumerSettings(Map<String, String> all) {
     DriverSettings settings = DriverSettings.of(all);

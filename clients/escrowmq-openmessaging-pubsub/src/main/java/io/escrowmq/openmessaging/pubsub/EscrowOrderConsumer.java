@@ -121,8 +121,8 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
   }
 
   /**
-   * Replaces the light client's subscription. Does not wait for the old one to close, because a
-   * listener may be the caller.
+   * Replaces the light client's subscription. Does not wait for the old subscription to close,
+   * because closing waits for the listeners, and a listener may be the caller.
    */
   private void resubscribe() {
     DriverConnection now = runningOrNull();
@@ -161,8 +161,8 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
 
   private void deliver(Received message) throws RetryLaterException {
     Subscription subscription = subscriptions.get(message.topic());
-    // If the topic was just unsubscribed, leave the message unacknowledged, so that the partition's
-    // next owner receives it.
+    // Throw if the listener asks for a retry, and also if the topic was just unsubscribed: the
+    // message then stays unacknowledged, and the partition's next owner receives it.
     if (subscription == null
         || subscription.listener().apply(FetchedMessage.of(message)) != OrderAction.Success) {
       throw new RetryLaterException();

@@ -119,7 +119,8 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
 
   private ListenerDispatcher startListening(
       DriverConnection open, String topic, Subscription subscription) {
-    // A consumer without permission gets an exception here, rather than only a log entry later.
+    // Check the group at once, so that a consumer without permission gets an exception here, rather
+    // than only a log entry later.
     open.ensureConsumerGroup(topic);
     return ListenerDispatcher.start(
         new PopReceiver(open, topic, subscription::filter),

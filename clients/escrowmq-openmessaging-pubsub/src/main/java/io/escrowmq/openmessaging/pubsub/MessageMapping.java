@@ -32,7 +32,7 @@ final class MessageMapping {
     return mapped;
   }
 
-  /** Sets the id of a stored message on the message and on the result. */
+  /** After a successful send, sets the id on the message and fills in the result. */
   static <R extends SendResult> R stored(Message message, String id, R result) {
     message.setMsgID(id);
     result.setMessageId(id);
@@ -54,7 +54,10 @@ final class MessageMapping {
         message);
   }
 
-  /** Copies an outgoing message and deserializes its body, for the local transaction. */
+  /**
+   * Copies an outgoing message and deserializes its body, for the application's {@code
+   * GenericLocalTransactionExecuter}.
+   */
   static <T> ReceivedMessage<T> toGenericMessage(
       Message message, DriverPayloadCodec driverPayloadCodec, Class<T> type) {
     ReceivedMessage<T> own =

@@ -34,7 +34,9 @@ final class UncommittedLimiter {
     return inTime;
   }
 
-  /** Removes a committed message. Has no effect if the message has been replaced. */
+  /**
+   * Removes a committed message. Has no effect if {@code admit} has already evicted the message.
+   */
   synchronized void release(Object message) {
     messages.remove(message);
     notifyAll();

@@ -247,7 +247,8 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
     String topic = names.topic(wanted.queue());
 
     now.connection().partitions(topic);
-    // A consumer without permission gets an exception here, rather than only a log entry later.
+    // Check the group at once, so that a consumer without permission gets an exception here, rather
+    // than only a log entry later.
     now.connection().ensureConsumerGroup(topic);
     PopReceiver receiver =
         new PopReceiver(now.connection(), topic, () -> now.rules().filter(topic));

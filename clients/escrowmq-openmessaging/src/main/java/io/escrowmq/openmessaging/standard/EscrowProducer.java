@@ -211,8 +211,8 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   }
 
   /**
-   * Returns a copy for each routing target, followed by the message itself. The original comes
-   * last, so that the copies are stored once the original is.
+   * Returns a copy for each routing target, followed by the message itself. The original is sent
+   * last, so that a stored original implies that its copies are stored too.
    */
   private List<DriverMessageDraft> outgoing(Message message) {
     ProducerResources now = running();

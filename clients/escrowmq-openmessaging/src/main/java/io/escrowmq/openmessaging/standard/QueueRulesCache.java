@@ -19,14 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the filters and routes set through the resource manager. The server stores them as
- * key-value settings, which producers and consumers reload at most every 5 s. Thread-safe.
+ * Caches the filters and routes set through the resource manager; a route copies each message of a
+ * source queue to a target queue. The server stores them as key-value settings, which producers and
+ * consumers reload at most every 5 s. Thread-safe.
  */
 final class QueueRulesCache {
 
   /**
-   * The key-value namespace in which the server stores each queue's filter. The next two constants
-   * name those of the routes and of the OpenMessaging namespaces.
+   * The key-value namespace in which the server stores each queue's filter. {@code ROUTES} and
+   * {@code NAMESPACES} are the key-value namespaces for the routes between queues and for the names
+   * of OpenMessaging namespaces.
    */
   static final String FILTERS = "OPENMESSAGING_FILTERS";
 

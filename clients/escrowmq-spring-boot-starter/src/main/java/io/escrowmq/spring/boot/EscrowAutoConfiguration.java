@@ -63,12 +63,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Auto-configures the template and the listeners; each bean can be replaced. Also used with Spring
- * Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
+ * Boot 3.5: classes that Boot 3.5 lacks are used only in conditional nested classes, which are then
+ * not loaded.
  */
 @AutoConfiguration(
     // Keep this list minimal. Spring Boot applies each listed auto-configuration and its
-    // predecessors earlier than usual, so R2DBC's transaction manager could be configured before
-    // its database.
+    // predecessors earlier than usual, so a further entry could cause R2DBC's transaction manager
+    // to be configured before its database.
     afterName = {
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
@@ -206,7 +207,10 @@ public class EscrowAutoConfiguration {
     return factory;
   }
 
-  /** Derives a group name that the server accepts: letters, digits and a few symbols. */
+  /**
+   * Returns the configured group, or else the application's name, in which each character that the
+   * server does not accept is replaced by a dash.
+   */
   private static Optional<String> group(@Nullable String wanted, String application) {
     if (wanted != null && !wanted.isBlank()) {
       return Optional.of(wanted.strip());
@@ -216,7 +220,10 @@ public class EscrowAutoConfiguration {
         : Optional.of(application.replaceAll("[^A-Za-z0-9_%|-]", "-"));
   }
 
-  /** Lets a send determine which database its transaction belongs to. */
+  /**
+   * Observes the transaction managers, so that a send can determine which database its transaction
+   * belongs to.
+   */
   @Bean
   @ConditionalOnMissingBean
   static WatchedTransactions escrowWatchedTransactions() {
@@ -423,8 +430,8 @@ public class EscrowAutoConfiguration {
   static class WithoutDatabase {
 
     /**
-     * Provides no bean, and warns if the application has only reactive transactions. The check is
-     * deferred until listeners start, when all beans exist.
+     * Returns null, so that listeners run without an inbox, and warns if the application has only
+     * reactive transactions. The check is deferred until listeners start, when all beans exist.
      */
     @Bean
     @Lazy

@@ -8,7 +8,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Reports whether a server is reachable and lets the listeners receive. Sends no message. */
+/**
+ * Reports whether a server is reachable, and whether listeners, saga steps and topologies are free
+ * of problems. Sends no message.
+ */
 public final class EscrowHealthIndicator implements HealthIndicator {
 
   private final ServerAddress address;

@@ -23,7 +23,10 @@ public final class ResumedTransactions {
   private static final String TEST =
       "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
 
-  /** The bean that a {@code SpringApplication} adds, unlike the context runners of tests. */
+  /**
+   * A bean that {@code SpringApplication} registers and the context runners of tests do not, so its
+   * absence indicates a test.
+   */
   private static final String ARGUMENTS = "springApplicationArguments";
 
   private static final long CONNECT_WAIT_MS = 500;
@@ -53,8 +56,8 @@ public final class ResumedTransactions {
   }
 
   /**
-   * Waits briefly for the connection, because runners may send immediately. An unavailable server
-   * or database does not delay startup for long.
+   * Waits briefly for the connection, because an {@code ApplicationRunner} may send immediately. An
+   * unavailable server or database does not delay startup for long.
    */
   @EventListener(ApplicationStartedEvent.class)
   void awaitConnection() throws InterruptedException {

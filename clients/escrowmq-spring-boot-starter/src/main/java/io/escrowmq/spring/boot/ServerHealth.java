@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a server is reachable and lets the listeners receive. Used by the health indicators of
- * all Spring Boot versions.
+ * Whether a server is reachable, and listeners, saga steps and topologies are free of problems.
+ * Used by the health indicators of all Spring Boot versions.
  *
  * @param up whether the application is healthy
  * @param details the details for the health report

@@ -32,8 +32,8 @@ final class ServerTrust {
   /**
    * The system property for Netty's default host name verification, which this class turns off if
    * the official client is present. Netty 4.2 verifies host names by default, but that client
-   * passes no host name, so its connections would all fail. Other Netty-based libraries request the
-   * verification explicitly, as earlier Netty versions required.
+   * passes no host name, so its connections would all fail. Other Netty-based libraries are
+   * unaffected: they request the verification explicitly, as earlier Netty versions required.
    */
   private static final String HOST_NAMES =
       "io.netty.handler.ssl.defaultEndpointVerificationAlgorithm";

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Registers gauges for each stream task of this process, and removes them with the task. The event
  * counts are gauges rather than counters, because a task keeps its totals when it moves to another
- * instance, whose counter would report them as new events.
+ * instance, where a counter would report the totals as new events.
  */
 final class TaskMeters implements MeterBinder, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskMeters.class);
@@ -105,8 +105,8 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
                     .toList());
       }
     } catch (RuntimeException e) {
-      // Top-level handler. The gauges are cleared, because stale values would suggest that the
-      // tasks are not lagging.
+      // Stop refreshing after any failure. Clear the gauges, because stale values would suggest
+      // that the tasks are not lagging.
       log.error("Refreshing the stream metrics failed; they are no longer updated", e);
       tasks = Map.of();
       scheduler.shutdown();
