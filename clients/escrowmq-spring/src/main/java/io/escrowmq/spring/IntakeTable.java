@@ -43,13 +43,16 @@ record IntakeTable(
   /**
    * The interval between checks whether the server's outbox relay, which moves the table's rows to
    * their topics, is idle and must be notified. After moving a row, the relay keeps polling for
-   * longer than this interval.
+   * longer than this interval, so a row inserted between two checks is not missed.
    */
   private static final long RELAY_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
 
-  /** Headers with a special meaning, whose values the function interprets. */
+  /**
+   * The header names that {@code escrowmq_send} treats specially, including the empty name. A
+   * message with such a header must go through that function.
+   */
   private static final Pattern SPECIAL = Pattern.compile("|TRAN_MSG|DELAY|TIMER_.*");
 
   private static final int MAX_BODY_BYTES = 4 << 20;
@@ -63,7 +66,7 @@ record IntakeTable(
 
   private static final int MAX_TEXT_CHARS = 340;
 
-  /** Finds the table behind the function that this connection would call. */
+  /** Finds the table that {@code escrowmq_send} fills when it is called on this connection. */
   static Optional<IntakeTable> find(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(FIND)) {
@@ -90,8 +93,8 @@ record IntakeTable(
   }
 
   /**
-   * Returns whether the message can be inserted directly, because {@code escrowmq_send} would do no
-   * more than that.
+   * Returns whether the message can be inserted directly, because {@code escrowmq_send} would
+   * accept the message and only insert its row.
    */
   static boolean accepts(MessageDraft message) {
     return message.deliverAt() == null

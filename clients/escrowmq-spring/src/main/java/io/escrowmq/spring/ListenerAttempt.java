@@ -49,8 +49,8 @@ final class ListenerAttempt {
   }
 
   /**
-   * Runs an interceptor or the listener method. If it fails, records its MDC for the log line of
-   * the failure, unless a call nested in it has already recorded one.
+   * Runs an interceptor or the listener method. On failure, saves the MDC for the failure's log
+   * line, unless an inner interceptor or the method has already saved one.
    */
   @Nullable Object run(Callable<@Nullable Object> part) throws Exception {
     try {
@@ -64,7 +64,8 @@ final class ListenerAttempt {
   }
 
   /**
-   * Runs an action with the MDC of the failure, after the tracer and interceptors have reset it.
+   * Runs an action with the MDC that was saved at the failure. By this time, the tracer and the
+   * interceptors have reset the thread's MDC.
    */
   <T> T withLogContext(Supplier<T> action) {
     if (logContext == null) {

@@ -10,8 +10,9 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Finds the application's interceptors and error handlers. Those that are written for the official
- * client's messages work without that client, as long as they do not access a message.
+ * Finds the application's interceptors and error handlers. A {@code ListenerInterceptor} or {@code
+ * ListenerErrorHandler} uses the official client's message type, but works without that client as
+ * long as it accesses no message.
  */
 record ListenerBeanResolver(BeanFactory beans) {
 

@@ -34,8 +34,9 @@ record ListenerConfig(
 
   /**
    * Returns the consumer settings, which use pull mode unless the listener is a broadcast listener.
-   * In pull mode, instances with the official client can share the group during an upgrade, only
-   * failures count as attempts, and no message waits for a lease to expire after a crash.
+   * Pull mode is preferred to POP for three reasons: instances with the official client can share
+   * the group during an upgrade; only failures count as attempts; and no message waits for a lease
+   * to expire after a crash.
    */
   Listening listening() {
     ConsumerGroupSpec.ConsumeMode consumeMode =

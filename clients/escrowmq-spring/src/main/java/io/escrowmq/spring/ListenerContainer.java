@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Receives messages for one listener method, unless it is paused. Thread-safe. */
+/**
+ * Manages the subscription of one listener method: starts, pauses, resumes and stops it.
+ * Thread-safe.
+ */
 final class ListenerContainer {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
@@ -97,7 +100,7 @@ final class ListenerContainer {
 
   /**
    * Stops receiving and returns immediately, so a listener may pause itself. Messages in progress
-   * are finished; other instances of the application receive the rest.
+   * are finished; further messages go to other instances of the application.
    */
   synchronized void pause() {
     if (enabled) {

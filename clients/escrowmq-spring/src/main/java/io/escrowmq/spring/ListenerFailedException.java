@@ -16,7 +16,10 @@ public final class ListenerFailedException extends SendFailedException {
     this.type = type;
   }
 
-  /** Returns the class name of the listener's exception; that class need not be available here. */
+  /**
+   * Returns the class name of the listener's exception; that class need not be on the requester's
+   * class path.
+   */
   public String type() {
     return type;
   }

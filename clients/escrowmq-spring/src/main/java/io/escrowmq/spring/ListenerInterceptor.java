@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Like {@link ReceiveInterceptor}, but with the official client's message type. An application that
- * accesses the messages needs {@code escrowmq-client}. These interceptors run outside the others.
- * Thread-safe.
+ * accesses the messages needs {@code escrowmq-client}. Beans of this type wrap all {@code
+ * ReceiveInterceptor} beans. Thread-safe.
  */
 @FunctionalInterface
 public interface ListenerInterceptor {

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param backOffs the delays between deliveries, of which the last applies to all later ones; empty
  *     for the defaults
  * @param notRetried the exception types that are not retried
- * @param ofDeadLetters whether the delivery count of messages includes the attempts of another
- *     listener
+ * @param ofDeadLetters true for an {@code EscrowDeadLetters} method, whose messages' delivery count
+ *     includes the attempts of the original listener
  */
 record ListenerRetryPolicy(
     int maxAttempts,
@@ -58,9 +58,9 @@ record ListenerRetryPolicy(
   }
 
   /**
-   * Returns the attempt limit for the light client. A dead-letter listener gets no limit there,
+   * Returns the attempt limit for the light client. For a dead-letter listener this is unlimited,
    * because the client's count includes the attempts of the original listener; {@link
-   * ListenerInvoker} applies its limit instead.
+   * ListenerInvoker} enforces {@code maxAttempts} instead.
    */
   int limit() {
     return ofDeadLetters ? UNLIMITED : maxAttempts;

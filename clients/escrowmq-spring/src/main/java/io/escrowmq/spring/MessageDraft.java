@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * All attributes that an application sets on a message.
  *
- * @param id null unless the caller needs the id; the sender then assigns one
+ * @param id preset if the caller needs the id before the message is sent; if null, the id is
+ *     assigned during the send
  */
 record MessageDraft(
     String topic,
@@ -69,8 +70,8 @@ record MessageDraft(
   }
 
   /**
-   * Adds headers to a message. Headers allow more names and characters than the client's own
-   * properties.
+   * Adds headers to a message. This bypasses {@code Outgoing.property}, which rejects some names
+   * and characters that headers allow.
    */
   static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
     Outgoing message = bare;

@@ -34,8 +34,8 @@ record MethodTransaction(
   /**
    * Runs the work and commits. If the work throws, rolls back and rethrows the exception.
    *
-   * @param work returns no null. Its last statement must fail if the database has rolled the
-   *     transaction back, because a commit does not report that
+   * @param work must not return null. Its last statement must fail if the database has rolled the
+   *     transaction back, because the commit would succeed silently
    */
   <T> T run(Work<T> work) throws Exception {
     TransactionStatus status = manager.getTransaction(definition);
@@ -133,7 +133,10 @@ record MethodTransaction(
     }
   }
 
-  /** Carries a checked exception of the application out of the connection's scope. */
+  /**
+   * Carries an exception of the application through {@code BusinessDatabase.inTransaction}, whose
+   * only checked exception is {@code SQLException}.
+   */
   private static final class Failure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -85,7 +85,7 @@ public final class OnceInDatabase {
    * Calls the method with the messages that the group has not processed yet, and rolls back if the
    * method fails.
    *
-   * @param attempt learns whether the messages have taken effect, even if this method throws
+   * @param attempt is marked as committed if the transaction commits, even if this method throws
    * @return the result of the method; null if it was not called
    */
   @Nullable Object call(
@@ -210,7 +210,10 @@ public final class OnceInDatabase {
           && !TransactionSynchronizationManager.isActualTransactionActive();
     }
 
-    /** Runs even if an {@code afterCommit} callback throws. */
+    /**
+     * Records the commit. Unlike {@code afterCommit}, this callback runs even if another {@code
+     * afterCommit} callback throws.
+     */
     @Override
     public void afterCompletion(int status) {
       if (status == STATUS_COMMITTED) {

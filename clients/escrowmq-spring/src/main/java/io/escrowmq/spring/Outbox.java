@@ -49,7 +49,10 @@ public final class Outbox implements AutoCloseable {
         : plain.send(message);
   }
 
-  /** Returns the messages of the current transaction, which the given message is to join. */
+  /**
+   * Returns the current transaction's message buffer, and creates it on first use. {@code message}
+   * only appears in the error for a read-only transaction.
+   */
   private TransactionMessages current(MessageDraft message) {
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new IllegalStateException(

@@ -104,8 +104,8 @@ public final class OutgoingMessage {
   }
 
   /**
-   * Returns a header that was set by {@link #header(String, String)} or comes from the payload
-   * being sent.
+   * Returns a header that was set by {@link #header(String, String)}. A {@code SendInterceptor}
+   * also sees the headers of a Spring message and those that the converter added.
    */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));

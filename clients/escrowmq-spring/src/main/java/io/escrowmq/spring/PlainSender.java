@@ -41,7 +41,8 @@ record PlainSender(SharedClient client) {
 
   /**
    * Sends the messages of a transaction that has already committed, so a failed send cannot roll it
-   * back. While no server accepts connections, only the first message waits for one.
+   * back. If a send fails while no name server is reachable, the remaining messages fail at once
+   * instead of each waiting for the timeout.
    *
    * @param lost notified of each message that is not known to be stored
    */

@@ -9,7 +9,8 @@ import reactor.core.publisher.Hooks;
 /**
  * Rejects messages that are sent within a reactive transaction (R2DBC). A message cannot join such
  * a transaction, and one sent immediately would survive a rollback. The transaction is bound to the
- * reactive pipeline rather than to a thread, so Reactor must propagate it to the threads.
+ * reactive pipeline rather than to a thread, so Reactor's context propagation must copy it into a
+ * thread-local variable, where a send can see it.
  */
 public final class ReactiveSends {
 

@@ -16,7 +16,7 @@ public interface ReceiveInterceptor {
    * Wraps a call of the listener.
    *
    * @param messages one message, or the messages of a batch
-   * @param listener the next interceptor, or the listener, whose exceptions it rethrows
+   * @param listener calls the next interceptor or the listener method, and rethrows its exceptions
    * @return the result of the method. If the interceptor does not call the listener, the messages
    *     count as processed
    */

@@ -10,7 +10,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * The generic type of a reply, such as a list of orders. Spring's converters read such types from a
- * method parameter, so this class poses as one.
+ * method parameter, so this class presents the type as a {@code MethodParameter}.
  */
 final class ReplyType extends MethodParameter {
 

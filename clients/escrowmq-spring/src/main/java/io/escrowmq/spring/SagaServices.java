@@ -23,7 +23,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Serves the application's {@link SagaStep} methods and {@link Saga} beans while the application
- * runs. It starts last and stops first.
+ * runs. As a lifecycle bean, it starts last and stops first.
  */
 public final class SagaServices implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(SagaServices.class);

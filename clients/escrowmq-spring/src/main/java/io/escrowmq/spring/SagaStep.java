@@ -77,7 +77,10 @@ public @interface SagaStep {
     BY_METHOD,
     /** The step's effect may remain when the saga is rolled back. */
     NOTHING,
-    /** The step is the pivot or follows it, and rejects a saga that places it earlier. */
+    /**
+     * The step cannot be undone, so it must be the pivot or follow it. The step refuses a saga that
+     * places it earlier.
+     */
     IMPOSSIBLE
   }
 }

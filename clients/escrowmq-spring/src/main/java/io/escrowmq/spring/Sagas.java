@@ -143,9 +143,10 @@ public class Sagas implements BeanFactoryAware {
   }
 
   /**
-   * Answers a step of this application that is {@link StepCall#answerLater answered later}. Within
+   * Answers a step of this application whose method has called {@link StepCall#answerLater}. Within
    * a transaction, the step is answered if and only if the transaction commits: write the answer's
-   * effects there if the result is {@link AnswerOutcome#ACCEPTED}. The call can be repeated safely.
+   * effects in that transaction if the result is {@link AnswerOutcome#ACCEPTED}. The call can be
+   * repeated safely.
    *
    * @param token the step's {@link StepCall#token}
    * @param answer a value of the step method's return type, or null
@@ -158,8 +159,8 @@ public class Sagas implements BeanFactoryAware {
   }
 
   /**
-   * Refuses a step that is answered later: the step is undone, and so are the saga's earlier steps.
-   * See {@link #answer}.
+   * Refuses a step that waits for its answer: the step is undone, and so are the saga's earlier
+   * steps. See {@link #answer}.
    *
    * @param reason the reason that the saga's end reports
    * @throws IllegalStateException also if the step follows the pivot

@@ -17,8 +17,8 @@ import org.springframework.util.MimeTypeUtils;
  * short string form. Process-local headers, such as a reply channel, are not sent, nor are the
  * properties that a server set on a received message.
  *
- * @param tag the header {@code TAGS}, as a listener reads it
- * @param keys the header {@code KEYS}, likewise
+ * @param tag the value of the header {@code TAGS}, under which a received message carries its tag
+ * @param keys the value of the header {@code KEYS}, split at spaces
  * @param properties all other headers
  */
 record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
@@ -34,7 +34,8 @@ record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> 
           MimeTypeUtils.APPLICATION_JSON);
 
   /**
-   * Returns the headers of a converted message, without its content type if that is a plain one.
+   * Returns the headers of a converted message, without the content type if that is one of {@code
+   * PLAIN_TYPES}.
    */
   static SentHeaders ofConverter(Message<?> converted) {
     SentHeaders all = of(converted);

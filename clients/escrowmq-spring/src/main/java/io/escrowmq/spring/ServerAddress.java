@@ -33,7 +33,7 @@ public record ServerAddress(String servers, String user, String secret, boolean 
     return new ServerAddress(servers, "", "");
   }
 
-  /** Omits the secret. */
+  /** Returns the servers and the user, but not the secret. */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);

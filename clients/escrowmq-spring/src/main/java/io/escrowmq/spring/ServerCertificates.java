@@ -93,7 +93,7 @@ public final class ServerCertificates {
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
-      // The client detects and reports any other problem itself.
+      // Report only a rejected certificate. The client reports any other connection problem itself.
       return recordingTrustManager.refusal();
     }
     return Optional.empty();
@@ -186,8 +186,9 @@ public final class ServerCertificates {
     }
 
     /**
-     * Returns whether the exception means that the certificate's issuer is unknown. The two
-     * validator reasons occur if a trusted authority has the same name as the issuer.
+     * Returns whether the exception means that the certificate's issuer is unknown. {@code
+     * NO_TRUST_ANCHOR} and {@code INVALID_SIGNATURE} occur if the issuer only has the same name as
+     * a trusted authority.
      */
     private static boolean isUnknownSigner(@Nullable Throwable cause) {
       return cause instanceof CertPathBuilderException

@@ -44,9 +44,9 @@ final class SilentRollbackDetector implements TransactionSynchronization {
   private SilentRollbackDetector() {}
 
   /**
-   * Called when a read-write transaction has begun. Sets a savepoint if the database restarts
-   * transactions silently. A lazy connection proxy is skipped, because a statement would make the
-   * proxy acquire a connection.
+   * Called when a read-write transaction has begun. On MariaDB and MySQL, sets the savepoint whose
+   * absence later reveals a rollback. A lazy connection proxy is skipped, because a statement would
+   * make the proxy acquire a connection.
    */
   static void onBegin() {
     for (ConnectionHolder holder : connections(CurrentTransaction.find())) {
@@ -63,7 +63,10 @@ final class SilentRollbackDetector implements TransactionSynchronization {
     }
   }
 
-  /** Verifies the current transaction just before its commit. */
+  /**
+   * Schedules a check, just before the commit, that the database has not rolled the current
+   * transaction back.
+   */
   static void require() {
     SilentRollbackDetector verifier = current();
     verifier.needsStatement = true;

@@ -17,8 +17,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps saga steps from taking every connection of the application's pool. All steps together leave
- * one connection free, so that requests are served and a step that needs a second connection
- * finishes. Steps that call external services leave one more free for the other steps. Thread-safe.
+ * one connection free, so that the rest of the application can still use the database, and a step
+ * that needs a second connection can finish. Steps that call external services leave one more free
+ * for the other steps. Thread-safe.
  */
 final class StepConnectionLimit {
   private static final Logger log = LoggerFactory.getLogger(StepConnectionLimit.class);
@@ -108,7 +109,9 @@ final class StepConnectionLimit {
     }
   }
 
-  /** Runs a transaction as soon as it may take a connection. */
+  /**
+   * Waits until the limit allows a step to take another connection, and then runs the transaction.
+   */
   <T> T run(boolean callsOutside, Callable<T> transaction) throws Exception {
     return callsOutside
         ? withPermit(outside, () -> withPermit(all, transaction))

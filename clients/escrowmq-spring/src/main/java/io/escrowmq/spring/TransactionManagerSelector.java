@@ -57,14 +57,15 @@ record TransactionManagerSelector(
     return new JdbcTransactionManager(target);
   }
 
-  /** Returns false if the manager is known to commit another resource than the database. */
+  /** Returns false if the manager is known to commit a resource other than the given database. */
   static boolean mayCommit(PlatformTransactionManager manager, BusinessDatabase database) {
     DataSource target = BusinessDatabase.target(database.source());
     return new TransactionManagerSelector(target, Map.of()).commits(manager) != DatabaseMatch.OTHER;
   }
 
   private DatabaseMatch commits(PlatformTransactionManager manager) {
-    // The JDBC, JPA and Hibernate managers have this property, but no common type that declares it.
+    // Read the property dataSource by reflection: the JDBC, JPA and Hibernate managers all have it,
+    // but share no type that declares it.
     BeanWrapperImpl properties = new BeanWrapperImpl(manager);
     if (properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource managed) {

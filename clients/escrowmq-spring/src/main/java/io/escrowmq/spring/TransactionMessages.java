@@ -29,7 +29,7 @@ final class TransactionMessages implements TransactionSynchronization {
    * The state at the time of a savepoint.
    *
    * @param messages the number of messages sent
-   * @param held the number of those that were held
+   * @param held how many of those messages had been passed to the {@code CommitPath}
    */
   private record Savepoint(int messages, int held) {}
 
@@ -48,8 +48,9 @@ final class TransactionMessages implements TransactionSynchronization {
     TransactionMessages begun = new TransactionMessages(key, plain, path);
     TransactionSynchronizationManager.registerSynchronization(begun);
     TransactionSynchronizationManager.bindResource(key, begun);
-    // Hold messages once more just before the commit. Later before-commit callbacks may still send
-    // messages, including the transaction's first message.
+    // Call hold() once more just before the commit, because a before-commit callback may still send
+    // a message. If that is the transaction's first message, beforeCommit() of this instance is not
+    // called.
     begun.transaction.ifPresent(it -> it.beforeEnd(begun::hold));
     if (begun.transaction.filter(CurrentTransaction::isCompleted).isEmpty()) {
       if (path.writesInTransaction()) {
@@ -141,7 +142,7 @@ final class TransactionMessages implements TransactionSynchronization {
     } else if (status == STATUS_ROLLED_BACK) {
       pendingMessages.forEach(CommitPath.PendingMessages::rolledBack);
     }
-    // Otherwise the outcome is unknown, and the server checks back.
+    // With any other status the outcome is unknown: send no decision; the server checks back.
   }
 
   private void hold() {

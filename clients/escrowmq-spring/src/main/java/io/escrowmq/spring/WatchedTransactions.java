@@ -16,9 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Registers listeners with the application's transaction managers, which report when a transaction
- * begins and commits. This verifies that a message joins a transaction of the right database, and
- * lets a message that is sent during the commit still join the transaction. The starter declares
- * this bean; an application without Spring Boot declares it in a static {@code @Bean} method.
+ * begins and commits. With these reports, a send can verify that its transaction belongs to the
+ * right database, and a message that is sent during the commit can still join the transaction. The
+ * starter declares this bean; an application without Spring Boot declares it in a static
+ * {@code @Bean} method.
  */
 public final class WatchedTransactions implements BeanPostProcessor {
 
@@ -56,7 +57,10 @@ public final class WatchedTransactions implements BeanPostProcessor {
   /** The listener of one manager, shared by all threads. */
   private record ManagerListener(boolean global) implements TransactionExecutionListener {
 
-    /** Records the resources that belong to an outer transaction of another manager. */
+    /**
+     * Records the thread-bound resources that belong to an outer transaction of another manager, so
+     * that {@code afterBegin} does not attribute them to the new transaction.
+     */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {

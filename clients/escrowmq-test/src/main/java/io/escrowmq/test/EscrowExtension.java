@@ -11,7 +11,10 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Provides tests with their server: that of their Spring application, or one per test class. */
+/**
+ * Provides tests with a server. A Spring test gets its application's server; any other test class
+ * gets a server of its own.
+ */
 final class EscrowExtension
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
 
@@ -68,7 +71,7 @@ final class EscrowExtension
     return parameter.getParameter().getType() == TestClock.class ? server.clock() : server;
   }
 
-  /** Returns one instance for a test and its before and after methods. */
+  /** Returns the {@code TestSteps} that a test method shares with its before and after methods. */
   private static Object steps(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(OURS);
     if (store.get(STEPS) == null) {

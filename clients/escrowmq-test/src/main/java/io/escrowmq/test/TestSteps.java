@@ -90,7 +90,9 @@ public final class TestSteps implements AutoCloseable {
     return stubs.computeIfAbsent(step, Played::new);
   }
 
-  /** Returns the saga with this name and key, which need not have started yet. */
+  /**
+   * Returns the assertions for the saga with this name and key, which need not have started yet.
+   */
   public Course saga(String name, String key) {
     endSubscriptions.computeIfAbsent(
         name,

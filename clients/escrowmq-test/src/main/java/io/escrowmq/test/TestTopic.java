@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * The messages of a topic, and assertions on them. An assertion that is not met within ten seconds
- * fails with the server's timeline. On a machine so busy that the test can hardly poll, the timeout
- * is extended.
+ * fails, with a list of the clients' operations. On a busy machine, the timeout is extended until
+ * the test has polled 400 times.
  */
 public final class TestTopic {
 

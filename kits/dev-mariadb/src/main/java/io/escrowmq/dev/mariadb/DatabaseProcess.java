@@ -142,7 +142,8 @@ final class DatabaseProcess {
     command.add("--datadir=" + data());
     command.add("--bind-address=127.0.0.1");
     command.add("--port=" + port);
-    // Relative to the data directory, because socket paths have a low length limit.
+    // The socket path is relative to the data directory, because the length of such paths is
+    // limited.
     command.add("--socket=socket");
     command.add("--pid-file=pid");
     command.add("--max-connections=200");

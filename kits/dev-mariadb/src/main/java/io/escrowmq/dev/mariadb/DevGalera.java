@@ -26,7 +26,7 @@ public final class DevGalera implements AutoCloseable {
 
   private static final Pattern POSITION = Pattern.compile("Recovered position: (\\S+)");
 
-  /** Suspects an unresponsive node after two seconds instead of five. */
+  /** Options that make Galera suspect an unresponsive node after two seconds instead of five. */
   private static final String FAILURE_DETECTION_OPTIONS =
       "evs.keepalive_period=PT0.5S;evs.inactive_check_period=PT0.25S;evs.suspect_timeout=PT2S";
 
@@ -106,7 +106,10 @@ public final class DevGalera implements AutoCloseable {
     nodes.get(node).server.kill();
   }
 
-  /** Restarts a killed node as a service manager does, and waits until the node is synced. */
+  /**
+   * Restarts a killed node as a service manager does: recovers its replication position, and starts
+   * it from there. Waits until the node is synced.
+   */
   public void restart(int node) {
     String output = nodes.get(node).server.runOnce(options(node, "--wsrep-recover"));
     Matcher position = POSITION.matcher(output);

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
  */
 public final class DevMySql implements AutoCloseable {
 
-  /** The user that has the privileges which the manual lists, and no others. */
+  /** The URL parameters of a user with exactly the privileges that the manual lists. */
   public static final String CREDENTIALS = "user=mq&password=mq%26password";
 
   private static final String PRIVILEGES =
@@ -20,7 +20,10 @@ public final class DevMySql implements AutoCloseable {
   private final DatabaseProcess server =
       new DatabaseProcess(ServerBinaries.mySql(), System.getProperty("user.name"));
 
-  /** The X protocol would listen on a fixed port of all interfaces. */
+  /**
+   * The server options. The X protocol is off, because it would listen on a fixed port of all
+   * interfaces.
+   */
   private final List<String> options = new ArrayList<>(List.of("--mysqlx=OFF"));
 
   private DevMySql(List<String> more) {

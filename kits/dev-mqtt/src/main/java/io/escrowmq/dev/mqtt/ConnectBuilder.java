@@ -33,7 +33,7 @@ public final class ConnectBuilder {
     return level;
   }
 
-  /** Resumes an existing session. */
+  /** Clears the clean start flag, so that the server resumes an existing session. */
   public ConnectBuilder resuming() {
     flags &= ~0x02;
     return this;

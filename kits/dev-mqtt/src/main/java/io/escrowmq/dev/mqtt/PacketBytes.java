@@ -32,8 +32,8 @@ public final class PacketBytes {
   }
 
   /**
-   * Encodes the parts after their variable-length size, as used for properties and for a packet
-   * after its first byte.
+   * Encodes the parts, preceded by their total length as a variable byte integer. MQTT uses this
+   * form for properties, and for a packet after its first byte.
    */
   public static byte[] lengthPrefixed(Object... parts) {
     byte[] bytes = bytes(parts);

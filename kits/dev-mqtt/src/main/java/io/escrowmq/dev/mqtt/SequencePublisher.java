@@ -11,8 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Publishes 0, 1, 2 and so on to one path, with several messages in flight, and retransmits as the
- * standard requires.
+ * Publishes 0, 1, 2 and so on to one MQTT topic, with several messages in flight, and retransmits
+ * as the standard requires.
  */
 public final class SequencePublisher extends ReconnectingClient {
 

@@ -57,7 +57,7 @@ public final class SequenceSubscriber extends ReconnectingClient {
         .add(Integer.valueOf(message.text()));
   }
 
-  /** Starts with a session that already has the subscription. */
+  /** Starts without subscribing, for a session that already has the subscription. */
   public void resume() {
     subscribed = true;
     start();
@@ -67,12 +67,12 @@ public final class SequenceSubscriber extends ReconnectingClient {
     return subscribed;
   }
 
-  /** Returns the numbers received on a path, in order of arrival. */
+  /** Returns the numbers received on an MQTT topic, in order of arrival. */
   public synchronized List<Integer> numbers(String path) {
     return List.copyOf(numbers.getOrDefault(path, List.of()));
   }
 
-  /** Whether this number was received on a path. */
+  /** Whether this number was received on an MQTT topic. */
   public synchronized boolean has(String path, int number) {
     return numbers.getOrDefault(path, List.of()).contains(number);
   }

@@ -19,9 +19,9 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A PostgreSQL server on a free loopback port, with data in a temporary directory. It syncs as in
- * production. It also works as root, because the embedding library then starts it in its own user
- * namespace. Thread-safe.
+ * A PostgreSQL server on a free loopback port, with data in a temporary directory. Each commit is
+ * synced to disk, as in production. The tests may run as root, because the embedding library then
+ * starts PostgreSQL in its own user namespace. Thread-safe.
  */
 public final class DevPostgres implements AutoCloseable {
 

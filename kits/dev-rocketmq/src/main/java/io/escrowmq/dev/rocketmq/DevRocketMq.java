@@ -26,7 +26,7 @@ public final class DevRocketMq implements AutoCloseable {
 
   /** The RocketMQ release to run. */
   public enum Release {
-    /** Release 5.5, which the other comparisons use. */
+    /** Release 5.5, the default. */
     NEWEST("escrowmq.dev.rocketmq", "dev-rocketmq"),
 
     /** Release 4.9, the last of the 4.x line. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * The class cache (JEP 483) of test servers, stored beside their jar. It halves the startup time,
  * and tests start and kill hundreds of servers. The first test after a build creates the cache with
- * a server that only runs a warm-up; other processes wait for it.
+ * a server that only runs a warm-up; other test processes wait until the cache exists.
  */
 final class AotClassCache {
 

@@ -16,8 +16,8 @@ public final class MemberSettings {
    * Returns one list of settings for each server, named {@code server-0} and so on. Start the
    * servers together, because they wait for each other.
    *
-   * @param shards with 3, each server leads one shard; 2 makes the last server a witness; 1 sends
-   *     all messages to the first server
+   * @param shards the number of shards. With 3, each server leads one shard; with 2, the last
+   *     server is only a witness; with 1, all messages go to the first server
    */
   public static List<List<String>> of(int shards) {
     Set<String> members = new LinkedHashSet<>();

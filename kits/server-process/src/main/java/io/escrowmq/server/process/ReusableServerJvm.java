@@ -25,17 +25,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A JVM that runs servers one after another. The first server loads the classes, so that the next
- * starts in a third of a second. Stopping a server leaves the JVM idle for reuse; killing a server
- * kills the JVM. The JVM reads {@code io.escrowmq.server.testing.TestServers} commands from its
- * standard input, and exits with its parent process.
+ * A JVM that runs servers one after another. The first server loads the classes, so that each later
+ * server starts in a third of a second. Stopping a server leaves the JVM idle for reuse; killing a
+ * server kills the JVM. The JVM reads {@code io.escrowmq.server.testing.TestServers} commands from
+ * its standard input, and exits with its parent process.
  */
 final class ReusableServerJvm implements ServerJvm {
 
   private static final String MAIN = "io.escrowmq.server.testing.TestServers";
 
   /**
-   * The jar with the main class. It lies beside the server's jar, which runs without it in
+   * The jar with the main class. It is in the same directory as the server's jar, and is omitted in
    * production.
    */
   private static final String MAIN_JAR = "mq-server-testing.jar";

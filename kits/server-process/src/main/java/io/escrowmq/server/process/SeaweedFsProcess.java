@@ -109,7 +109,10 @@ public final class SeaweedFsProcess implements AutoCloseable {
     return process;
   }
 
-  /** Returns the arguments of a server that archives here, through {@link #address} or a proxy. */
+  /**
+   * Returns the arguments that make an EscrowMQ server archive to this bucket. Pass {@link
+   * #address} or the address of a proxy.
+   */
   public List<String> archiveSettings(String address) {
     return List.of(
         "--escrowmq.archive.url=http://" + address + "/" + BUCKET,

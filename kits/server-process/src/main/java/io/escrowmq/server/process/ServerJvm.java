@@ -7,7 +7,8 @@ import java.util.List;
 interface ServerJvm {
 
   /**
-   * Returns the process, for signals and statistics. The caller may do anything with the process.
+   * Returns the process, for signals and statistics. After this call the JVM is not reused, because
+   * the caller may have changed the process's state.
    */
   Process process();
 

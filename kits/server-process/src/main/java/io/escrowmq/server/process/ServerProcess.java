@@ -84,7 +84,8 @@ public final class ServerProcess implements AutoCloseable {
   private record Ports(int nameServer, int remoting, int grpc, int http) {}
 
   /**
-   * A clustered server has a port for each shard, so its broker ports cannot be chosen in advance.
+   * Chooses free ports. A clustered server has a remoting and a gRPC port for each shard, which
+   * cannot be chosen in advance, so both are 0.
    */
   private Ports freePorts() {
     boolean cluster = settings.stream().anyMatch(it -> it.startsWith("--escrowmq.cluster."));
@@ -232,10 +233,7 @@ public final class ServerProcess implements AutoCloseable {
     awaitReadyOr(() -> {});
   }
 
-  /**
-   * Waits until the server is ready. Whenever a port is in use, runs the action and starts the
-   * server again.
-   */
+  /** Waits for readiness. If a port is in use, runs {@code ifTaken} and relaunches the server. */
   private void awaitReadyOr(Runnable ifTaken) {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
@@ -481,7 +479,7 @@ public final class ServerProcess implements AutoCloseable {
       ports =
           new Ports(
               port(json, "nameServer"),
-              // A clustered server has a port per shard, and the ports change with each start.
+              // A clustered server has changing ports per shard instead of these two; use 0.
               json.contains("\"remoting\"") ? port(json, "remoting") : 0,
               json.contains("\"grpc\"") ? port(json, "grpc") : 0,
               port(json, "http"));

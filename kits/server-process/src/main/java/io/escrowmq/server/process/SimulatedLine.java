@@ -35,7 +35,7 @@ public final class SimulatedLine implements AutoCloseable {
   private volatile long nanosPerByte;
   private volatile long delayNanos;
 
-  /** An empty chunk ends the stream. */
+  /** Bytes in transit, and the time at which to deliver them. An empty chunk ends the stream. */
   private record Chunk(ByteBuffer data, long dueNanos) {}
 
   private interface Transfer {
@@ -65,7 +65,7 @@ public final class SimulatedLine implements AutoCloseable {
     return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
   }
 
-  /** Limits each direction of each connection, and adds a round-trip time. */
+  /** Limits the bandwidth in each direction of each connection, and adds a round-trip time. */
   public void slowDown(long bytesPerSecond, Duration roundTrip) {
     nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
     delayNanos = roundTrip.toNanos() / 2;
