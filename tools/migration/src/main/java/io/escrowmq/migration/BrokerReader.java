@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 record BrokerReader(SourceCluster cluster) {
 
   /**
-   * This group's offset in the half topic shows how far the broker has cleaned up decided
-   * transactions.
+   * RocketMQ's internal group for check-backs. Its offset in the topic of half messages shows how
+   * far the broker has cleaned up decided transactions.
    */
   private static final String TRANSACTION_CHECK_GROUP = "CID_RMQ_SYS_TRANS";
 
@@ -208,7 +208,8 @@ record BrokerReader(SourceCluster cluster) {
   }
 
   /**
-   * Parses a response. Brokers before 5.0 reject some requests, which counts as an empty result.
+   * Parses a response. A failed response yields an empty object, because brokers before 5.0 reject
+   * some of the requests.
    */
   private static JSONObject object(RemotingCommand response) {
     if (response.getCode() != ResponseCode.SUCCESS || response.getBody() == null) {

@@ -8,8 +8,8 @@ import java.security.NoSuchAlgorithmException;
 
 /**
  * A resumable digest over the messages of a queue: SHA-256 over the previous digest and the next
- * record. The record's position is excluded, because it is the only field that the target assigns.
- * Not thread-safe.
+ * record. The record's log position is excluded, because it is the only field that the target
+ * assigns. Not thread-safe.
  */
 final class ChainedDigest {
 

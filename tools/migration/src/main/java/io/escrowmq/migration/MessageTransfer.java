@@ -83,7 +83,10 @@ final class MessageTransfer {
     return copied;
   }
 
-  /** Sets the first offset of new queues. */
+  /**
+   * Starts each queue that no earlier run has copied: sets its first offset in the target, and
+   * writes its progress row.
+   */
   private void begin(List<MigrationPlan.Queue> queues) {
     List<Mutation> first = new ArrayList<>();
     for (MigrationPlan.Queue queue : queues) {

@@ -15,7 +15,8 @@ public final class Migrate {
             new PrintWriter(System.out, true, System.out.charset()),
             new PrintWriter(System.err, true, System.err.charset()),
             args);
-    // The client's threads would keep the process alive for a while.
+    // Exit explicitly, because the RocketMQ client's threads would keep the process alive for a
+    // while.
     System.exit(code);
   }
 }

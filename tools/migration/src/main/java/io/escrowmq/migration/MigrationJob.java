@@ -44,7 +44,9 @@ record MigrationJob(
   private static final int MAX_CONCURRENT_REQUESTS = 32;
   private static final int ROWS_PER_BATCH = 1000;
 
-  /** The creation time of migrated groups is unknown. */
+  /**
+   * Stored as the creation time of migrated groups, because the source does not report that time.
+   */
   private static final long CREATED_UNKNOWN_MS = 0;
 
   /**
@@ -56,7 +58,8 @@ record MigrationJob(
    * @param queues the current progress of each queue, over all runs
    * @param differences the differences between the target and the data read; empty on success
    * @param newMessages the messages that the source received in these queues since this run began
-   * @param movedOffsets the offsets that groups have committed since this run began
+   * @param movedOffsets the number of consumer offsets that have changed at the source since this
+   *     run began
    */
   record Result(
       MigrationPlan plan,
@@ -79,7 +82,10 @@ record MigrationJob(
     }
   }
 
-  /** Reports the plan, then copies and compares. */
+  /**
+   * Passes the plan to {@code planned}, copies the data, and then compares the target with the data
+   * that was read from the source.
+   */
   Result run(StorageCopy.Progress listener, Consumer<MigrationPlan> planned) {
     listener.onPhase("reading the cluster at " + source.name());
     SourceSnapshot snapshot = source.snapshot();
@@ -177,7 +183,8 @@ record MigrationJob(
 
   /**
    * Requires {@code --follow} if an earlier run used it. A run without that option would copy
-   * messages without advancing the link's positions.
+   * messages without advancing the stored positions from which the server's link to RocketMQ
+   * continues the copy.
    */
   private void requireSameMode(TargetStore target) {
     if (!follow && target.storage().tables().names().contains(MigratedQueue.TABLE)) {

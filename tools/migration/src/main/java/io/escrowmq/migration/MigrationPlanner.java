@@ -40,7 +40,7 @@ final class MigrationPlanner {
   /** The operator's selection of topics, groups and messages. */
   record Filters(NameFilter topics, NameFilter groups, MessageScope scope) {}
 
-  /** A topic and its source queues, before their bounds are known. */
+  /** A topic to copy and its source queues, before the queues' offset ranges are known. */
   record Candidate(TopicConfig config, Kind kind, List<QueueMapping> mappings) {}
 
   /** A source queue and its target queue. */
@@ -54,7 +54,10 @@ final class MigrationPlanner {
     source.brokers().forEach(this::index);
   }
 
-  /** Returns the topics to copy. The caller must query their bounds. */
+  /**
+   * Returns the topics to copy. The caller must fetch the minimum and maximum offsets of their
+   * source queues, and pass them to {@code plan}.
+   */
   List<Candidate> candidates() {
     TreeSet<String> all = new TreeSet<>();
     source.brokers().forEach(broker -> all.addAll(broker.topics().keySet()));
@@ -147,7 +150,7 @@ final class MigrationPlanner {
       }
     }
     if (queues(first) < queues && hosts.size() == 1) {
-      // An earlier run saw more queues; their messages stay readable.
+      // An earlier run copied more queues than the source still has. Keep those queues readable.
       read = queues;
     }
     return new TopicConfig(
@@ -222,7 +225,7 @@ final class MigrationPlanner {
 
   /**
    * Returns the lowest committed offset of any group. Empty if no group has consumed from the
-   * topic, or if one of its groups has never consumed from this queue.
+   * topic, or if any group that reads the topic has never consumed from this queue.
    */
   private OptionalLong lowestCommitted(SourceQueue queue) {
     Map<String, Map<SourceQueue, Long>> groups = committed.getOrDefault(queue.topic(), Map.of());

@@ -61,7 +61,9 @@ record MigrationPrinter(PrintWriter out) {
     return first == last ? Integer.toString(first) : first + "-" + last;
   }
 
-  /** Prints the target's contents, over all runs. */
+  /**
+   * Prints, for each topic, the totals that all runs have copied and the result of the comparison.
+   */
   void result(MigrationJob.Result result) {
     Map<String, Sums> topics = new TreeMap<>();
     for (Map.Entry<QueueId, QueueProgress> queue : result.queues().entrySet()) {

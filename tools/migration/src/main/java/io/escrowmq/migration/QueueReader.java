@@ -77,7 +77,7 @@ final class QueueReader {
     return head != null;
   }
 
-  /** The next message, after {@link #hasNext()}. */
+  /** Returns the next message. Call only after {@link #hasNext()} has returned true. */
   Message next() {
     return loaded.remove();
   }

@@ -82,7 +82,7 @@ final class SourceCluster implements AutoCloseable {
     return settings.nameServers();
   }
 
-  /** Reads everything except the messages. */
+  /** Reads the topics, groups, consumer offsets and pending message counts of all brokers. */
   SourceSnapshot snapshot() {
     ClusterInfo info =
         call(

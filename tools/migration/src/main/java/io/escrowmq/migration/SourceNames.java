@@ -37,7 +37,7 @@ final class SourceNames {
   SourceNames(SourceSnapshot source) {
     for (BrokerSnapshot broker : source.brokers()) {
       groups.addAll(broker.groups().keySet());
-      // Each broker has a topic with its own name and one with its cluster's name.
+      // RocketMQ creates a system topic named after each broker, and one named after each cluster.
       routes.add(broker.broker().name());
     }
     routes.addAll(source.clusters());

@@ -38,8 +38,8 @@ record SourceSnapshot(List<String> clusters, List<BrokerSnapshot> brokers) {
   /**
    * The numbers of messages that a broker holds but that cannot be pulled yet.
    *
-   * @param delayed waiting for a delay level
-   * @param timed waiting for a delivery time
+   * @param delayed messages sent with one of RocketMQ's fixed delay levels
+   * @param timed messages sent with an explicit delivery time
    * @param half an upper bound: undecided transactions plus decided ones that the broker has not
    *     cleaned up yet
    * @param givenUp half messages whose check-backs are used up

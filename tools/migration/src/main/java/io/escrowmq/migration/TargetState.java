@@ -16,8 +16,9 @@ import java.nio.charset.StandardCharsets;
  * @param lastTimeMs the store time of the last message, in milliseconds since the epoch
  * @param restamped the number of messages whose store time was raised to that of the previous
  *     message
- * @param fingerprint the digest of all other rows at the end of the last run; {@link
- *     ChainedDigest#START} before that
+ * @param fingerprint the digest of the server's table rows at the end of the last run, which
+ *     reveals whether a server has changed the store since; {@link ChainedDigest#START} until a run
+ *     has ended
  */
 record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerprint) {
 

@@ -171,8 +171,8 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
   }
 
   /**
-   * Writes a batch asynchronously. Wait for the result before the next batch, so that a failure
-   * leaves no gap.
+   * Writes a batch asynchronously. The caller must await the result before sending the next batch,
+   * so that no later batch is stored after a failed one.
    */
   CompletableFuture<WriteReceipt> send(List<? extends Mutation> mutations) {
     return storage
@@ -195,7 +195,10 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
     }
   }
 
-  /** Makes everything written so far durable and quick to open. */
+  /**
+   * Makes everything written so far durable, and checkpoints the store so that the next open needs
+   * no long recovery.
+   */
   void checkpoint() {
     storage.maintenance().checkpoint();
   }

@@ -59,9 +59,9 @@ final class BillOfMaterials {
   }
 
   /**
-   * Merges the lists that the build made for each program.
+   * Merges the {@code bom.json} files that the Maven build wrote for the programs.
    *
-   * @throws IOException if a list is missing or a component's licence is unknown
+   * @throws IOException if a program's file is missing or a component's licence is unknown
    */
   static BillOfMaterials of(SourceTree tree, List<String> programs) throws IOException {
     ObjectNode list = JSON.createObjectNode();
@@ -135,7 +135,7 @@ final class BillOfMaterials {
     rows.add("| " + name + " | " + String.join(" or ", names) + " |");
   }
 
-  /** Writes the list and the folder {@code licenses}. */
+  /** Writes the bill of materials and the folder {@code licenses} into the installation. */
   void write(Path installation) throws IOException {
     Files.writeString(
         installation.resolve(FILE), JSON.writerWithDefaultPrettyPrinter().writeValueAsString(list));

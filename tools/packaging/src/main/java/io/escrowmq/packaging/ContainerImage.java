@@ -36,7 +36,10 @@ final class ContainerImage {
   private static final String HOME = "/opt/escrowmq";
   private static final String DATA = "/var/lib/escrowmq";
 
-  /** The user that runs the server. Numeric, because an image without a base has no user names. */
+  /**
+   * The user that runs the server. Numeric, because an image built from scratch has no {@code
+   * /etc/passwd}.
+   */
   private static final String USER = "10001:10001";
 
   private static final List<String> COMMAND =

@@ -42,14 +42,15 @@ final class DebianPackage {
   }
 
   /**
-   * Writes the package. The scratch folder receives the files that differ from those in the
-   * archive.
+   * Writes the package. The settings file and the systemd unit need Debian's paths; their adapted
+   * copies are written to {@code scratch}.
    */
   static void write(InstallationLayout layout, Path scratch, Path target) throws IOException {
     DebianPackage debian = new DebianPackage(layout);
     Files.createDirectories(scratch);
     debian.addFiles(scratch);
-    // Relative links work under any root.
+    // The links are relative, so that they also work if the package is unpacked below a directory
+    // other than /.
     debian.link("/usr/bin/mq", "../share/escrowmq/bin/mq");
     debian.link(HOME + "/conf", "../../../etc/escrowmq");
     debian.link(HOME + "/cache", "../../../var/cache/escrowmq");
@@ -77,7 +78,10 @@ final class DebianPackage {
     files.addAll(settings);
   }
 
-  /** Returns a copy of the settings with the package's data directory. */
+  /**
+   * Writes a copy of the settings file in which the data directory is /var/lib/escrowmq, and
+   * returns the copy's path.
+   */
   private static Path ownDataDirectory(Path source, Path scratch) throws IOException {
     String text = Files.readString(source);
     if (!text.contains(DATA_DIR)) {

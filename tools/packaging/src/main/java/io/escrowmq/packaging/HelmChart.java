@@ -13,7 +13,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 
-/** Writes the Helm chart as an archive, with the tree's version and alerts. Needs no Helm. */
+/**
+ * Writes the Helm chart as an archive, with the project's version and the Prometheus alert rules.
+ * Does not need Helm to be installed.
+ */
 final class HelmChart {
 
   private static final String PLACEHOLDER_VERSION = "0.0.0";

@@ -56,7 +56,7 @@ record InstallationLayout(Path folder, SourceTree tree) {
     return new InstallationLayout(target, tree);
   }
 
-  /** Every file, by its path within the folder, in a fixed order. */
+  /** Returns the relative paths of all files in the folder, sorted. */
   List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       return all.filter(Files::isRegularFile)
@@ -85,7 +85,8 @@ record InstallationLayout(Path folder, SourceTree tree) {
       if (!Files.exists(jar)) {
         throw new IOException(jar + " is missing: ./mq package builds it");
       }
-      // The worker has a folder of its own, so that Calcite is not among the server's libraries.
+      // The SQL worker has a folder of its own, so that its SQL library, Apache Calcite, is not
+      // among the server's libraries.
       Path home = program.equals(SourceTree.WORKER) ? lib.resolve("worker") : lib;
       Path libraries = Files.createDirectories(home.resolve("lib"));
       copy(jar, home.resolve(jar.getFileName()), sum);

@@ -33,7 +33,10 @@ record JavaRuntimeBuilder(Path scratch) {
   /** A line of ldd, for example {@code libm.so.6 => /lib/x86_64-linux-gnu/libm.so.6 (0x0...)}. */
   private static final Pattern LIBRARY = Pattern.compile("(?m)^\\s*(?:\\S+ => )?(/\\S+) \\(0x");
 
-  /** Debian's copyright notices for those libraries, and the licence texts. */
+  /**
+   * Debian's copyright notices and licence texts for the system libraries that are copied into an
+   * image, relative to /usr/share.
+   */
   private static final List<String> NOTICES =
       List.of(
           "doc/libc6/copyright",
@@ -71,8 +74,9 @@ record JavaRuntimeBuilder(Path scratch) {
   }
 
   /**
-   * Creates the AOT cache that halves the start time of an image's server; an installed server
-   * creates its own. The cache is valid only for files with their current timestamps and sizes.
+   * Creates the AOT cache for the container image, which halves the server's start time; an
+   * installed server creates its own. The JVM rejects the cache if a file's timestamp or size
+   * changes, so the files first get the timestamp that they will have in the image.
    *
    * @param runtime the result of {@link #link}
    */

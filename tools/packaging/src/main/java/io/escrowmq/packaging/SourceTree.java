@@ -38,7 +38,10 @@ record SourceTree(Path folder, String version, Instant time) {
     return new SourceTree(folder, otherVersion, time);
   }
 
-  /** Returns the build directory of a program: the server, or a tool in {@code tools}. */
+  /**
+   * Returns the build directory of a program: the server, the SQL worker, or a tool in {@code
+   * tools}.
+   */
   Path target(String program) {
     String module =
         switch (program) {

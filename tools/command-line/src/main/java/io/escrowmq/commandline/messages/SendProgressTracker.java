@@ -27,9 +27,9 @@ final class SendProgressTracker {
   private boolean closed;
 
   /**
-   * Creates the ledger of a run.
+   * Creates the tracker for one run of the command.
    *
-   * @param start the state in which an earlier run has left the input
+   * @param start the progress of the earlier run that is resumed; all counts are 0 for a new run
    */
   SendProgressTracker(ResumeToken start) {
     key = start.key();
@@ -83,7 +83,8 @@ final class SendProgressTracker {
   /**
    * Records stored messages.
    *
-   * @param repeated the number of them that were stored before the last request
+   * @param repeated how many of these messages the server recognized as duplicates from an earlier
+   *     run or attempt
    */
   synchronized void addStored(List<PendingMessage> messages, int repeated) {
     if (!messages.isEmpty()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq message tail}. */
+/** {@code mq message tail}: prints a topic's messages as they arrive, without a consumer group. */
 @Command(
     name = "tail",
     description = {
@@ -56,7 +56,7 @@ public final class TailCommand implements Callable<Integer> {
         description = "With --queue: start at this offset")
     @Nullable Long offset;
 
-    /** Returns the fields of a broker's first request. */
+    /** Returns the fields that set the start position in the first request to each broker. */
     Map<String, Object> fields(boolean exitAtEnd) {
       long given =
           Stream.of(from, last, offset).filter(Objects::nonNull).count() + (fromBeginning ? 1 : 0);
@@ -85,7 +85,9 @@ public final class TailCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TOPIC")
   private String topic = "";
 
-  /** The next offsets, by broker. */
+  /**
+   * The next offset to read in each queue, by broker, as the broker's last response returned them.
+   */
   private final Map<String, JsonNode> offsets = new HashMap<>();
 
   private boolean incomplete;
@@ -97,7 +99,8 @@ public final class TailCommand implements Callable<Integer> {
       try {
         new ReadLoop(api, options).run((broker, max) -> read(output, first, broker, max), () -> {});
       } catch (IOException e) {
-        // A reader such as head ends the command by closing its pipe.
+        // A write to a pipe fails when its reader, such as 'head', has exited. That is a normal end
+        // of the command.
         if (!output.isStream()) {
           throw e;
         }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of Mosquitto's {@code password_file} and {@code acl_file} (source:
- * mosquitto.conf(5)). A line that cannot be honoured becomes a problem with its line number. Not
- * thread-safe.
+ * mosquitto.conf(5)). A line that cannot be imported is listed in {@code problems()} with its line
+ * number. Not thread-safe.
  */
 public final class MosquittoFiles {
 
@@ -44,7 +44,7 @@ public final class MosquittoFiles {
   private @Nullable String section;
 
   /**
-   * Creates an empty result.
+   * Creates an instance without users or rules; the {@code read} methods add them.
    *
    * @param skippedUsers the users whose lines are left out
    * @param skipAnonymous whether the rules for anonymous clients are left out
@@ -78,7 +78,10 @@ public final class MosquittoFiles {
     return entries;
   }
 
-  /** Returns a description of each line that cannot be imported. No description has a password. */
+  /**
+   * Returns a description of each line that cannot be imported. The descriptions never contain a
+   * password.
+   */
   public List<String> problems() {
     return problems;
   }

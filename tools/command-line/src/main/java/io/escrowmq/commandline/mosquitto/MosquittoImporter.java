@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Writes the users and entries of Mosquitto's files to a server. Repeatable. Not thread-safe. */
+/**
+ * Writes the users and ACL entries of Mosquitto's files to a server. An import can safely be
+ * repeated. Not thread-safe.
+ */
 public final class MosquittoImporter {
 
   private static final String USERS = "/api/v1/users";
@@ -27,7 +30,7 @@ public final class MosquittoImporter {
   private final ReasonOption reason;
   private final Map<String, JsonNode> existing;
 
-  /** Reads the server's users. */
+  /** Creates the importer, and fetches the server's existing users. */
   public MosquittoImporter(MosquittoFiles files, AdminApiClient api, ReasonOption reason) {
     this.files = files;
     this.api = api;
@@ -39,7 +42,7 @@ public final class MosquittoImporter {
             .collect(Collectors.toMap(user -> user.path("name").asString(), user -> user));
   }
 
-  /** Returns the users of both files. */
+  /** Returns the users named in the password file or the ACL file. */
   public Set<String> users() {
     Set<String> users = new LinkedHashSet<>(files.secrets().keySet());
     users.addAll(files.entries().keySet());

@@ -35,7 +35,9 @@ public final class QuotaCommand extends ParentCommand {
   private static final String PATH = "/api/v1/quotas";
   private static final int MAX_PAGE = 500;
 
-  /** Stands for the option value {@code default}; no limit has this value. */
+  /**
+   * Represents the option value {@code default}, which removes a limit. A real limit is never 0.
+   */
   private static final long INHERITED = 0;
 
   static final class EntityOptions {

@@ -109,7 +109,7 @@ public final class AdminApiClient {
     return namedServer().isPresent();
   }
 
-  /** Whether credentials identify the user. */
+  /** Whether requests will be authenticated: by a token, a user's secret or a saved session. */
   public boolean namesUser() {
     return hasOwnCredentials() || sessions().find(base()).isPresent();
   }
@@ -151,7 +151,10 @@ public final class AdminApiClient {
     return command.commandLine().getErr();
   }
 
-  /** Returns the output for an export, which is escaped only on a terminal. */
+  /**
+   * Returns standard output for an export. Control characters are escaped only on a terminal, so
+   * that redirected data stays unchanged.
+   */
   public PrintWriter exportOut() {
     return TerminalText.isTerminal() ? out() : command.commandLine().getOut();
   }
@@ -259,7 +262,10 @@ public final class AdminApiClient {
     }
   }
 
-  /** Lets the following requests share a connection, until the result is closed. */
+  /**
+   * Makes the following requests reuse one HTTP connection, until the returned {@code Connection}
+   * is closed.
+   */
   public Connection keepConnection() {
     HttpClient client = client();
     kept = client;
@@ -278,7 +284,7 @@ public final class AdminApiClient {
   /** A successful response. */
   public record Reply(JsonNode body, HttpHeaders headers) {
 
-    /** Returns the value of a cookie that the response must set. */
+    /** Returns the value of a cookie that the response sets. Throws if the cookie is missing. */
     public String cookie(String name) {
       return headers.allValues("Set-Cookie").stream()
           .filter(cookie -> cookie.startsWith(name + "="))
@@ -387,7 +393,10 @@ public final class AdminApiClient {
             : "Start a server with './mq server', or specify another one with --server URL.");
   }
 
-  /** Returns the headers of a token, else of a user's secret, else of a saved session. */
+  /**
+   * Returns the authentication headers, from the first available of: a bearer token, a user's
+   * secret, a saved session.
+   */
   private Map<String, String> credentialHeaders() {
     return token
         .header(environment())
@@ -470,7 +479,7 @@ public final class AdminApiClient {
       content = JSON.readTree(body);
     } catch (JacksonException e) {
       throw CliException.ofResponse(
-          status >= 500 ? status : 0, // a proxy's page for an unavailable server
+          status >= 500 ? status : 0, // keep a proxy's 5xx, so that callers can retry
           "",
           "the response (HTTP " + status + ") is not JSON",
           "Check that --server is the address of an EscrowMQ server. With TLS, the address"

@@ -14,7 +14,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** Selects the context of a command. The contexts are read once, when they are first needed. */
+/**
+ * Selects the context (a saved server and user) that a command uses. The contexts are read once,
+ * when they are first needed.
+ */
 final class ContextOption {
 
   @Option(

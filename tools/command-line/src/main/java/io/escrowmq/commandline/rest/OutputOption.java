@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The destination of an export. */
+/** The option {@code --output}, which sends an export to a file instead of standard output. */
 public final class OutputOption {
 
   @Option(

@@ -22,14 +22,18 @@ public final class PagedQueries {
   /** The field with the number of entries that the server scanned. */
   private static final String SCANNED = "scanned";
 
-  /** After this time, a search stops and reports its position instead of continuing silently. */
+  /**
+   * After this time, a message search requests no further page and reports how far it got, so that
+   * the command does not seem to hang.
+   */
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(20);
 
   private PagedQueries() {}
 
   /**
    * Reads pages until there are enough entries. A search that may scan an unbounded number of
-   * messages stops after a timeout; {@code backTo} in its responses gives the position reached.
+   * messages stops after a timeout; the response's field {@code backTo} is the time back to which
+   * it has searched.
    *
    * @param query the query without limit and cursor
    * @param list the name of the field with the entries

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The sessions that {@code login} has opened: one file for each server's URL, which only its owner
- * can read. A file has one line with the session's id and its CSRF token, and no password.
+ * The sessions that {@code login} has opened: one file per server URL, readable only by the account
+ * that logged in. A file has one line with the session's id and its CSRF token, and no password.
  */
 public record SavedSessions(CommandEnvironment environment) {
 
@@ -42,7 +42,10 @@ public record SavedSessions(CommandEnvironment environment) {
     }
   }
 
-  /** Returns the folder for state, as in the XDG Base Directory Specification. */
+  /**
+   * Returns the folder of the session files, below the state directory of the XDG Base Directory
+   * Specification.
+   */
   private Optional<Path> folder() {
     return environment
         .variable("XDG_STATE_HOME")
@@ -51,7 +54,7 @@ public record SavedSessions(CommandEnvironment environment) {
         .map(state -> state.resolve("escrowmq").resolve("sessions"));
   }
 
-  /** Returns the saved session at this server, which may have ended. */
+  /** Returns the session saved for the server's URL. The session may have expired on the server. */
   public Optional<Session> find(String server) {
     if (folder().isEmpty() || !Files.exists(file(server))) {
       return Optional.empty();
@@ -68,7 +71,7 @@ public record SavedSessions(CommandEnvironment environment) {
     }
   }
 
-  /** Saves a session in place of the previous one at this server. */
+  /** Saves a session for the server's URL, replacing any previous session. */
   public void save(String server, Session session) {
     Path folder =
         folder()
@@ -87,7 +90,10 @@ public record SavedSessions(CommandEnvironment environment) {
     }
   }
 
-  /** Removes the saved session at this server, which {@link #find} has found. */
+  /**
+   * Deletes the session saved for the server's URL. Call only after {@link #find} has returned a
+   * session.
+   */
   public void remove(String server) {
     try {
       Files.deleteIfExists(file(server));

@@ -10,12 +10,12 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Finds the credentials of a command: in the environment, or else in the context. They are never
- * options, because other users of this machine can see command lines.
+ * Finds the credentials of a command: in the environment, or else in the context. Credentials are
+ * never passed as options, because other users of this machine can see command lines.
  */
 record ServerLogin(CommandEnvironment environment, Optional<ServerContext> context) {
 
-  /** Whether credentials identify the user. */
+  /** Whether {@code MQ_USER} or the context names a user. */
   boolean namesUser() {
     return user().isPresent();
   }

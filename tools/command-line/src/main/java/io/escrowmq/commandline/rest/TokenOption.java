@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The bearer token of requests: from the option's file, or else from the environment. The token is
- * never an argument, because other users of this machine can see command lines.
+ * The bearer token of requests: from {@code --token-file}, or else from {@code MQ_TOKEN_FILE} or
+ * {@code MQ_TOKEN}. The token is never an argument, because other users of this machine can see
+ * command lines.
  */
 final class TokenOption {
 
@@ -62,7 +63,10 @@ final class TokenOption {
         .or(() -> environment.variable("MQ_TOKEN").map(text -> bearer("MQ_TOKEN", text)));
   }
 
-  /** Reads a regular file for each request, so that a long command sees a renewed token. */
+  /**
+   * Returns the Authorization header for the token in the file. A regular file is read again for
+   * each request, so that a long command sees a renewed token.
+   */
   private String fromFile(Path file) {
     if (pipedToken != null) {
       return pipedToken;

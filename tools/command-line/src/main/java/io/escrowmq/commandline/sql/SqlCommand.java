@@ -21,7 +21,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** Tries SQL scripts and manages jobs through the REST API. */
+/**
+ * {@code mq sql}: runs SQL scripts on recent messages as a trial, and manages jobs, through the
+ * REST API.
+ */
 @Command(
     name = "sql",
     description =

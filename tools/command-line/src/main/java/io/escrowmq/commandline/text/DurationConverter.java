@@ -5,8 +5,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Converts a duration option, which has a unit as in the settings, to the ISO form that the API
- * expects.
+ * Converts a duration option such as {@code 90s} to the ISO 8601 form that the REST API expects,
+ * {@code PT1M30S}.
  */
 public final class DurationConverter implements ITypeConverter<String> {
 

@@ -9,12 +9,15 @@ public record EncryptionKeyReport(JsonNode response) {
 
   public static final String PATH = "/api/v1/encryption-keys";
 
-  /** Tells how to have secrets encrypted. */
+  /** The advice that is printed if the store has unencrypted secrets. */
   public static final String ENCRYPT_ADVICE =
       "To encrypt them, put a key first in the file that escrowmq.security.encryption-key-file"
           + " names: see docs/operating/encryption.md.";
 
-  /** Whether the server could start again and take over every broker. */
+  /**
+   * Whether the server reports no problem: its key file is usable and has every key that the
+   * brokers' stores need.
+   */
   public boolean isWell() {
     return response.path("problems").isEmpty();
   }

@@ -27,7 +27,8 @@ public final class JsonText {
   }
 
   /**
-   * Formats a duration in milliseconds in its two largest units; a dash if the value is missing.
+   * Formats a number of milliseconds as a short duration, such as {@code 2h 5m} or {@code 40s}; a
+   * dash if the value is missing.
    */
   public static String age(JsonNode ms) {
     if (!ms.isNumber()) {

@@ -27,7 +27,7 @@ public final class ProgressBar {
   private long done;
   private long total = UNKNOWN;
 
-  /** Starts a task, whose name precedes the bar. Displays nothing yet. */
+  /** Creates a bar labelled {@code name}, and starts timing the task. Displays nothing yet. */
   public ProgressBar(PrintWriter out, TimeSource time, boolean terminal, String name) {
     this.out = out;
     this.time = time;
@@ -37,13 +37,13 @@ public final class ProgressBar {
     this.shownNanos = startedNanos;
   }
 
-  /** Sets the state, without reading the clock. */
+  /** Updates the counts without displaying them; see {@code refresh}. */
   public void set(long doneNow, long totalNow) {
     done = doneNow;
     total = totalNow;
   }
 
-  /** Displays the state, unless the task has just started or was just displayed. */
+  /** Displays the progress, at most every 100 ms on a terminal and every 10 s elsewhere. */
   public void refresh() {
     if (time.nanos() - shownNanos >= (terminal ? BAR_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
       show();

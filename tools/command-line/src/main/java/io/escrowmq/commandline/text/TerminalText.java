@@ -30,8 +30,8 @@ public final class TerminalText {
   }
 
   /**
-   * Replaces control characters, except line breaks and tabs, with JSON's Unicode escapes. A JSON
-   * document therefore keeps its value.
+   * Replaces control characters, except line breaks and tabs, with JSON's Unicode escapes. Escaped
+   * JSON therefore still parses to the same value.
    */
   public static String escape(String text) {
     return CONTROL_EXCEPT_LAYOUT

@@ -19,7 +19,9 @@ public final class RetentionText {
         + (retention.path("compact").asBoolean() ? ", compacted" : "");
   }
 
-  /** Prints the retention of a topic's details. */
+  /**
+   * Prints a topic's retention, size and compaction from the REST API's description of the topic.
+   */
   public static void describe(JsonNode details, PrintWriter out) {
     JsonNode retention = details.path("topic").path("retention");
     out.println("Retention: " + summary(retention));

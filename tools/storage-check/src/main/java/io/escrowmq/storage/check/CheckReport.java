@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The report of a check: prints the main results as they become known, and finally writes a file
- * with those and the details of every test. Thread-safe.
+ * with the printed text and the details of every test. Thread-safe.
  */
 final class CheckReport {
 
@@ -41,7 +41,9 @@ final class CheckReport {
 
   private record Entry(String suite, String title, CheckResult result, long nanos) {}
 
-  /** Creates a report that is written to the given file, if there is one. */
+  /**
+   * Creates a report. If {@code file} is null, {@code begin} chooses a file name with a timestamp.
+   */
   CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, CheckTarget target) {
     this.out = out;
     this.err = err;
@@ -81,7 +83,7 @@ final class CheckReport {
     entries.add(new Entry(suite, title, result, nanos));
   }
 
-  /** Prints the summary line of a suite whose tests were added. */
+  /** Prints a suite's summary line. Call after {@code add} has recorded the suite's results. */
   synchronized void suite(String suite, int planned) {
     List<Entry> own = entries.stream().filter(entry -> entry.suite().equals(suite)).toList();
     if (own.size() == entries.size()) {

@@ -28,8 +28,8 @@ record CheckResult(Verdict verdict, String reason, String details) {
   }
 
   /**
-   * Returns a failure with the exception's message and that of its root cause, which is often the
-   * database's.
+   * Returns a failed result whose reason has the messages of the exception and of its root cause,
+   * which is often the database's own error.
    */
   static CheckResult failed(Throwable failure) {
     StringWriter stack = new StringWriter();

@@ -233,9 +233,9 @@ final class CheckRun {
   }
 
   /**
-   * Throws if the check was stopped, because a stopped test has neither passed nor failed. Ctrl-C
-   * also ends a test's child process, so the test may end before the watching thread has noticed
-   * the signal.
+   * Throws if the check was stopped, so that an interrupted test is recorded as neither passed nor
+   * failed. Ctrl-C also ends a test's child process, so the test may end before the watching thread
+   * has noticed the signal.
    */
   private void requireRunning(CheckedStorageProvider stores) {
     if (signalled) {
@@ -272,7 +272,10 @@ final class CheckRun {
     return failure.getMessage() + "\n    " + failure.hint();
   }
 
-  /** Returns when the tests have ended or were abandoned. */
+  /**
+   * Waits for the tests to end. At the time limit or on a signal, interrupts the tests and waits at
+   * most {@code GRACE} longer.
+   */
   private void watch(Thread tests, CheckedStorageProvider stores) {
     if (awaitTests(tests) && !stores.isStopped()) {
       return;

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A session for the check's own statements, configured like that of the engine's writer. Work is
- * retried after a rollback in favor of another transaction, and after a lost connection.
- * Thread-safe.
+ * A database connection for the storage check's own SQL statements, configured like the jdbc
+ * engine's write connection. Statements are retried after a deadlock, a serialization failure or a
+ * lost connection. Thread-safe.
  */
 final class CheckSqlSession implements AutoCloseable {
 
@@ -118,7 +118,10 @@ final class CheckSqlSession implements AutoCloseable {
     int _ = run(statement, session -> session.execute(statement));
   }
 
-  /** Creates a new table, of a kind that a MariaDB cluster replicates. */
+  /**
+   * Creates a table. On MariaDB and MySQL the table uses InnoDB, because Galera replicates only
+   * InnoDB tables.
+   */
   void create(String table, String columns) {
     execute(
         "create table "

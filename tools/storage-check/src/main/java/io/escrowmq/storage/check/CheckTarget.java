@@ -29,7 +29,7 @@ record CheckTarget(Map<String, String> given) {
 
   /**
    * Shorter passwords are not masked in messages. A short password may also occur inside ordinary
-   * words, and a reader could infer it from the gaps.
+   * words, and a reader could infer the password from the masked parts of those words.
    */
   private static final int MIN_MASKED_LENGTH = 8;
 
@@ -116,7 +116,10 @@ record CheckTarget(Map<String, String> given) {
     return options().url().parameters().getOrDefault(SCHEMA, "");
   }
 
-  /** Returns the options of a server with a long write deadline and without automatic retention. */
+  /**
+   * Returns the engine's options for the throughput benchmark: the given options, with a long write
+   * deadline and without periodic retention.
+   */
   Map<String, String> forRates() {
     Map<String, String> options = new HashMap<>(given);
     // A slow write to a busy database must not count as a failure.
@@ -126,7 +129,7 @@ record CheckTarget(Map<String, String> given) {
   }
 
   /**
-   * Returns the options for a test of the kit.
+   * Returns the engine's options for a test of the storage contract kit.
    *
    * @param afterKills whether the test opens a store whose previous process was killed, which needs
    *     a long timeout for taking ownership. Otherwise that timeout is short, because one test
@@ -135,7 +138,8 @@ record CheckTarget(Map<String, String> given) {
   Map<String, String> forTests(boolean afterKills) {
     Map<String, String> options = forRates();
     options.put("own-timeout-ms", afterKills ? "30000" : "6000");
-    // Small, so that reads come from the database and not only from memory.
+    // Keep the cache of recent messages small, so that reads come from the database and not only
+    // from memory.
     options.putIfAbsent("tail-cache-bytes", "4096");
     return options;
   }
@@ -164,7 +168,9 @@ record CheckTarget(Map<String, String> given) {
     return hidden;
   }
 
-  /** Returns the URL with the schema but no other parameter, because one may be a password. */
+  /**
+   * Returns the URL with the schema but no other parameter, because a parameter may be a password.
+   */
   @Override
   public String toString() {
     String url = options().url().text();

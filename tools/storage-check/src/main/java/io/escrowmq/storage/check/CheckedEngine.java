@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The engine for one run of one test. A schema holds only one store, but some tests need two. The
- * other store then uses the same engine on H2, in the test's directory. Thread-safe.
+ * The engine for one run of one contract test. A schema holds only one store, but some tests need
+ * two. Such a test gets one store in the checked schema, and one on an H2 database in the test's
+ * directory. Thread-safe.
  */
 final class CheckedEngine implements EngineUnderTest {
 
@@ -70,8 +71,8 @@ final class CheckedEngine implements EngineUnderTest {
     return true;
   }
 
-  // The following methods abort the calling test. With a false or empty result, the test would end
-  // early and count as passed.
+  // The following methods concern an engine's own files, which the jdbc engine lacks, so they abort
+  // the calling test. With a false or empty result, the test would end early and count as passed.
 
   @Override
   public boolean watchesDisk() {

@@ -35,7 +35,7 @@ record CheckedSchema(CheckSqlSession database, String name) {
       "select routine_name from information_schema.routines where routine_schema = ?";
 
   /**
-   * Queries the current schema of the database's sessions.
+   * Returns the schema that the connection uses by default.
    *
    * @throws CliException if that is not the schema of the URL
    */

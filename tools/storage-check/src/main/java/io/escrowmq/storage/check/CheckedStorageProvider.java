@@ -12,8 +12,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The jdbc engine for stores in the checked schema. It keeps servers out of those stores, and
- * tracks which are open. Other stores are opened normally. Thread-safe.
+ * Wraps the jdbc engine for the tests. Tracks the open stores in the checked schema, and marks each
+ * one when it closes, so that no server can open it (see {@code StoreTables}). Stores in other
+ * databases are opened normally. Thread-safe.
  */
 final class CheckedStorageProvider implements StorageProvider {
 

@@ -25,8 +25,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class ContractKitRunner implements AutoCloseable {
 
   /**
-   * The name of the crash suite. Its tests use only their second store, which the killed process
-   * writes.
+   * The name of the crash suite. Its tests kill a child process that writes to the test's second
+   * store, so only that store is placed in the checked schema.
    */
   private static final String CRASH = "Crash";
 
@@ -42,7 +42,8 @@ final class ContractKitRunner implements AutoCloseable {
           "about engines that keep nothing");
 
   /**
-   * Smaller test sizes than for an engine with files, because each step takes several round trips.
+   * System properties that reduce the tests' numbers of queues and steps, because on a database
+   * each step takes several round trips.
    */
   private static final Map<String, String> SIZES =
       Map.of(

@@ -38,7 +38,7 @@ final class OutputCapture extends OutputStream {
     taken.write(bytes, from, Math.min(length, MAX_BYTES - taken.size()));
   }
 
-  /** Returns the beginning of the output since the last call. */
+  /** Returns the output since the last call, truncated to {@code MAX_BYTES}. */
   synchronized String take() {
     String text = taken.toString(StandardCharsets.UTF_8);
     taken.reset();

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The exclusive claim of one check to a schema. The check creates the table {@code mq_check} while
- * the schema is otherwise empty; only one client can create a table, on every database and without
- * locks. A heartbeat increments the table's row while the check runs, so that others can tell it
- * from a killed check.
+ * The exclusive claim of one run of the storage check to a schema. The check creates the table
+ * {@code mq_check} while the schema is otherwise empty; that acts as a lock on every database,
+ * because only one client can succeed in creating the table. A heartbeat increments a counter in
+ * the table, so that another run can tell a running check from a killed one.
  */
 final class SchemaClaim implements AutoCloseable {
 
@@ -117,7 +117,10 @@ final class SchemaClaim implements AutoCloseable {
     }
   }
 
-  /** Whether the table with this name is the claim of a check, and not an unrelated table. */
+  /**
+   * Whether the existing table {@code mq_check} has the columns of a claim, and is not an unrelated
+   * table of the same name.
+   */
   static boolean isClaim(CheckedSchema schema) {
     String query =
         "select count(*) = 2 from information_schema.columns where table_schema = ? and table_name = ? and column_name in ('holder', 'beat')";
@@ -189,7 +192,10 @@ final class SchemaClaim implements AutoCloseable {
     }
   }
 
-  /** Releases the schema. This is the check's last action on it. */
+  /**
+   * Stops the heartbeat and drops the table {@code mq_check}. The check must not change the schema
+   * afterwards.
+   */
   void release() {
     close();
     schema.database().execute("drop table if exists " + TABLE);

@@ -31,17 +31,14 @@ import org.jdbi.v3.core.Handle;
  * are then emptied for each test instead of being created again, because a distributed database
  * takes seconds to create a table.
  *
- * <p>A server could be started on the schema by mistake. While a test has the store open, the
- * engine's ownership keeps that server out. Between tests, the store has a {@link CopyMark}, with
- * which no server opens it. A server that gets in anyway writes its {@link ServerSecret}; the check
- * then deletes nothing more. Thread-safe.
+ * <p>A server could be started on the schema by mistake. While a test has the store open, that
+ * server is kept out, because the engine allows one owner per store. Between tests, the store has a
+ * {@link CopyMark}, a row that makes every server refuse to open the store. A server that gets in
+ * anyway writes its {@link ServerSecret}; the check then deletes nothing more. Thread-safe.
  */
 final class StoreTables {
 
-  /**
-   * The engine's tables that are not part of a store's contents, in the order in which they are
-   * dropped.
-   */
+  /** The engine's tables that record the schema version, in the order in which they are dropped. */
   private static final List<String> VERSIONS = List.of("mq_flyway_history", "mq_schema");
 
   private static final Pattern CREATE =
@@ -76,8 +73,8 @@ final class StoreTables {
   }
 
   /**
-   * Has the engine create the tables again. Returns the failures that a durable write survives,
-   * according to the engine.
+   * Drops the tables, and opens the engine once so that it creates them again. Returns the failures
+   * that a durable write survives, according to the engine.
    */
   synchronized Set<Mishap> make() {
     if (removed) {
@@ -192,7 +189,10 @@ final class StoreTables {
         .one();
   }
 
-  /** Drops the tables permanently. Waits if they are being created. */
+  /**
+   * Drops the tables, and prevents {@code make} from creating them again. Waits for a running
+   * {@code make}.
+   */
   synchronized void remove() {
     removed = true;
     drop();
@@ -208,8 +208,8 @@ final class StoreTables {
     views.stream()
         .filter(there::contains)
         .forEach(view -> session.execute("drop view if exists " + view));
-    // The version table is dropped last, because no server creates its own tables here while it
-    // exists.
+    // Drop the version tables last: while they exist, a server that starts here does not create
+    // tables, which this loop would then drop.
     Stream.concat(contents.stream(), VERSIONS.stream())
         .filter(there::contains)
         .forEach(table -> session.execute("drop table if exists " + table));

@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The names of the runnable suites: those of the kit, followed by the benchmark. */
+/**
+ * The names of the runnable suites: the suites of the storage contract kit, followed by the
+ * throughput benchmark.
+ */
 final class SuiteNames implements Iterable<String> {
 
   static final String RATES = "Rates";

@@ -40,7 +40,7 @@ final class ThroughputBenchmark {
   private static final int IN_FLIGHT = 1000;
   private static final int ROUNDS = 3;
 
-  /** Limits the space that a fast database needs. */
+  /** Ends a round early, so that the benchmark does not use much disk space on a fast database. */
   private static final int MAX_WRITES_PER_ROUND = 100_000;
 
   private static final int QUEUES = 8;
@@ -54,7 +54,10 @@ final class ThroughputBenchmark {
   private long rows;
   private long messages;
 
-  /** The engine's rate per second, and the rate of the bare loop with which it is compared. */
+  /**
+   * The writes per second of the engine and of the bare insert loop, each with a description of its
+   * workload.
+   */
   record Rate(String load, double engine, double bare, String bareLoad) {}
 
   /** A workload that writes for one round, with its accumulated count and time. */
@@ -120,7 +123,7 @@ final class ThroughputBenchmark {
   }
 
   private void runRounds(List<Load> loads) {
-    // The first round warms up the JVM and the database.
+    // Round 0 warms up the JVM and the database, and is not counted.
     for (int round = 0; round <= ROUNDS; round++) {
       for (Load load : loads) {
         long began = time.nanos();
