@@ -48,7 +48,10 @@ final class BankLoad implements AutoCloseable {
     idleClients.addAll(transferClients);
   }
 
-  /** Measures transfers at the maximum rate, using all clients. */
+  /**
+   * Measures transfers at the maximum rate, using all clients. {@code enqueue} is the SQL statement
+   * that enqueues each transfer's message, or empty for no message.
+   */
   LoadResult transfers(String enqueue, Duration length) throws Exception {
     LoadResult all =
         new ClientLoad(length)

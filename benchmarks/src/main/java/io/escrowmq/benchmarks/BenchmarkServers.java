@@ -31,7 +31,10 @@ record BenchmarkServers(
     this(setup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
   }
 
-  /** Measures the server that is already running, or else EscrowMQ followed by RocketMQ. */
+  /**
+   * Measures the running server at {@code --address}. Without that option, starts and measures
+   * EscrowMQ, and then RocketMQ if {@code --rocketmq} is given.
+   */
   void measure(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
     measureWithoutRocketMq(measurement);
     if (hasRocketMq() && !setup.options().containsKey("address")) {

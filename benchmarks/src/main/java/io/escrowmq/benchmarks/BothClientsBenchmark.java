@@ -32,12 +32,15 @@ record BothClientsBenchmark(BenchmarkSetup setup, BenchmarkTarget target) {
   private static final int CONSUME_BATCH_SIZE = 256;
 
   /**
-   * The number of unmeasured rounds. The JIT compiler needs this long to compile the official
-   * client.
+   * The number of unmeasured rounds. The JIT compiler needs this many rounds to compile the
+   * official client.
    */
   private static final int WARM_UP_ROUNDS = 2;
 
-  /** The rounds of one client and their CPU time. */
+  /**
+   * Accumulates the results of one client's rounds, and the CPU time that the client and the server
+   * used in them.
+   */
   private final class ClientSeries {
     private final Callable<LoadResult> round;
     private final RoundResults roundResults = new RoundResults();

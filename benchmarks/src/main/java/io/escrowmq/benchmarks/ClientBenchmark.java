@@ -17,8 +17,9 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.message.Message;
 
 /**
- * Measures the performance that an application on the same machine sees. It first compares both
- * clients and then runs further measurements with the official client.
+ * Measures the performance that an application on the same machine sees. It first compares the
+ * light client with the official client, and then runs further measurements with the official
+ * client.
  */
 record ClientBenchmark(BenchmarkSetup setup) {
 
@@ -74,9 +75,9 @@ record ClientBenchmark(BenchmarkSetup setup) {
   }
 
   /**
-   * Reports the send rate and also the rate of messages that were visible to consumers by the end.
-   * Under load, the RocketMQ broker drops transaction decisions that have been queued for three
-   * seconds and checks back later.
+   * Reports the transactional send rate, and the rate counting only the messages that consumers can
+   * see when the measurement ends. The rates can differ, because under load the RocketMQ broker
+   * drops transaction decisions that have been queued for three seconds, and checks back later.
    */
   private void measureTransactions(
       OfficialProducers producers, String topic, Map<String, Double> rates) throws Exception {

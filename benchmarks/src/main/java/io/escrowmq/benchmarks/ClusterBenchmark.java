@@ -77,8 +77,8 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
   }
 
   /**
-   * Measures each thread count first at the maximum rate and then at a fixed rate at which both
-   * setups can be compared.
+   * Measures each thread count first at the maximum rate and then at a fixed rate, which is the
+   * same for the cluster and the single server.
    *
    * @param fixedRates the fixed rates in messages per second, or an empty list for half of the
    *     maximum rate

@@ -55,7 +55,10 @@ record DelayBenchmark(BenchmarkSetup setup) {
     }
   }
 
-  /** Sends the pending messages, which are due in one hour at the earliest. */
+  /**
+   * Sends the {@code --pending} background messages. They are due in one hour at the earliest, so
+   * they stay undelivered during the measurement.
+   */
   private void fill(DefaultMQProducer producer, String topic) throws Exception {
     int pending = setup.number("pending", 1_000_000);
     long begin = System.nanoTime();

@@ -93,7 +93,8 @@ final class DeviceBenchmark {
   }
 
   /**
-   * Creates a certificate, adds its server settings and returns a socket factory that trusts it.
+   * Creates a TLS certificate, adds the server settings that install it to {@code settings}, and
+   * returns a client socket factory that trusts the certificate.
    */
   private static SocketFactory certificate(Path folder, List<String> settings) throws Exception {
     TestCertificates certificates = new TestCertificates(folder);

@@ -19,9 +19,9 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 
 /**
- * Measures the cost of enqueuing a message in an application's own transaction, alternating with
- * the same transactions without a message, and the latency until the official client receives the
- * message.
+ * Measures the cost of enqueuing a message in an application's database transaction, by alternating
+ * rounds with and without a message. Also measures the latency until the official client receives
+ * the message.
  */
 record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
 
@@ -101,7 +101,10 @@ record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
     setup.print("  at most %d rows were pending at the end of a round%n", left);
   }
 
-  /** Empties the intake tables so that no round pays for rows left by another. */
+  /**
+   * Empties the intake tables, in which enqueued messages wait for the server, so that leftover
+   * rows do not slow down the next round.
+   */
   private static void clearIntakeTables(BankLoad load) throws SQLException {
     load.execute("truncate unmoved.escrow_intake, calling.escrow_intake");
     while (load.count("bank.escrow_intake") > 0) {
@@ -130,7 +133,8 @@ record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
             });
     consumer.start();
     try {
-      // Measure the idle server twice: on a new server, much of the time is spent in code that the
+      // Measure one message every 5 s both first and last: on a new server, much of the time is
+      // spent in code that the
       // JVM has not compiled yet.
       Duration rare = Duration.ofSeconds(5L * rounds);
       paced(load, received, 2, Duration.ofSeconds(5));

@@ -99,7 +99,7 @@ record GrpcBenchmark(BenchmarkSetup setup, int rounds, int rate, int clients, bo
     }
   }
 
-  /** The rounds of one server. */
+  /** Runs the measurement rounds of one server, and accumulates their results. */
   private final class Series {
 
     private final BenchmarkTarget target;

@@ -47,7 +47,7 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
   }
 
   /**
-   * A variant of sending.
+   * One of the compared ways to send a message in a transaction, with its measured results.
    *
    * @param message sends a message within a transaction
    * @param done whether the server has received all messages

@@ -87,7 +87,7 @@ record ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol protocol) {
     return Integer.parseInt(address.substring(address.indexOf(':') + 1));
   }
 
-  /** The rounds of one protocol. */
+  /** Runs the measurement rounds of one protocol, and accumulates their results. */
   private static final class Series implements AutoCloseable {
 
     private final String name;

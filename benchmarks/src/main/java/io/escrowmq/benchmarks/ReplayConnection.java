@@ -63,7 +63,7 @@ final class ReplayConnection implements AutoCloseable {
         return count < 2 ? Integer.MAX_VALUE : 2 + bytes[1];
       }
 
-      /* A CONNACK or PUBACK that reports success. */
+      /* Accepts the bytes of a successful CONNACK, or of a PUBACK for packet id 1. */
       @Override
       boolean isAccepted(String response) {
         return response.equals(" \2\0\0") || response.equals("@\2\0\1");
@@ -112,7 +112,10 @@ final class ReplayConnection implements AutoCloseable {
     return new ReplayConnection(port, request, Protocol.HTTP);
   }
 
-  /** Opens an MQTT 3.1.1 connection that publishes with QoS 1 to its own path below the topic. */
+  /**
+   * Opens an MQTT 3.1.1 connection that publishes with QoS 1 to the MQTT topic {@code
+   * topic/number}.
+   */
   static ReplayConnection mqtt(int port, String topic, int number) throws IOException {
     byte[] request =
         PacketBytes.packet(

@@ -138,13 +138,19 @@ record SagaBenchmark(BenchmarkSetup setup) {
         (busyTicks() - ticks) * MS_PER_TICK / runResult.sagas());
   }
 
-  /** Returns the sum of user, nice, system, irq and softirq ticks. */
+  /**
+   * Returns the whole machine's busy CPU time in clock ticks: the sum of user, nice, system, irq
+   * and softirq in /proc/stat.
+   */
   private static long busyTicks() throws IOException {
     String[] all = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
     return IntStream.of(1, 2, 3, 6, 7).mapToLong(column -> Long.parseLong(all[column])).sum();
   }
 
-  /** Measures a restart with many open sagas. No worker serves the steps of these sagas. */
+  /**
+   * Measures a restart with many open sagas. The sagas stay open because no worker serves their
+   * steps.
+   */
   private void restart(int open) {
     if (open == 0) {
       return;

@@ -59,8 +59,8 @@ final class SagaLoad implements SagaBenchmark.SagaRunner, AutoCloseable {
   /**
    * Starts serving the steps immediately.
    *
-   * @param fenced false for the same steps that Seata runs, which have no protection against
-   *     duplicate execution
+   * @param fenced whether each step is protected against duplicate execution. False gives the same
+   *     unprotected steps that Seata runs
    */
   SagaLoad(String nameServer, String url, boolean fenced) {
     saga = fenced ? FENCED : UNFENCED;

@@ -90,7 +90,10 @@ record TransactionBenchmark(BenchmarkSetup setup, int rounds) {
     setup.print("ratio %.2f: %s to %s%n", ratio, one.name, other.name);
   }
 
-  /** The rounds of one kind of send on one server. */
+  /**
+   * Runs the rounds of either plain or transactional sends on one server, and accumulates their
+   * results.
+   */
   private static final class Series {
 
     private final String name;

@@ -97,8 +97,8 @@ public record CommitLogBenchmark(BenchmarkSetup setup) {
   }
 
   /**
-   * Measures crash recovery. The store is abandoned without being closed, so everything must be
-   * replayed.
+   * Measures crash recovery. A child process fills the store and is killed without closing it, so
+   * opening the store must replay the log.
    */
   private void recovery() throws Exception {
     Path crashed = fresh();

@@ -83,9 +83,9 @@ public record JdbcBenchmark(BenchmarkSetup setup, int rounds) {
 
   /**
    * Measures the acknowledgement latency at a given rate and compares it with raw commits of the
-   * same number of rows. There are two baselines: the duration of the commit itself, and the
-   * latency from the time at which the commit was due. The latter applies to callers that do not
-   * slow down after a slow commit, such as the engine's callers.
+   * same number of rows. There are two baselines: the duration of each raw commit, and its latency
+   * from its scheduled start. The second includes the wait behind a slow commit, which the engine's
+   * callers also see, because they keep sending at the same rate.
    */
   private void halfLoad(Storage storage, DatabaseBaseline raw, double rate) throws Exception {
     RoundResults baseline = new RoundResults();

@@ -28,8 +28,8 @@ import org.HdrHistogram.Histogram;
 /**
  * Tests whether the JDBC engine keeps its performance for minutes or hours while another session
  * stays idle in a transaction, which prevents the database from vacuuming old row versions. Sends
- * and transactions run continuously at a fixed rate. Once per minute, a short burst is compared
- * with a burst of raw inserts.
+ * and transactions run continuously at a fixed rate. Once per minute, a 2 s burst of appends at the
+ * maximum rate is compared with a burst of plain SQL inserts.
  */
 public record JdbcSoakBenchmark(BenchmarkSetup setup) {
 

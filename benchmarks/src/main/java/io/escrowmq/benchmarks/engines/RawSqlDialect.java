@@ -21,7 +21,7 @@ public sealed interface RawSqlDialect {
     return url.startsWith("jdbc:mariadb:") ? new MariaDb() : new Postgres();
   }
 
-  /** Returns the URL with the driver options that the insert requires. */
+  /** Returns the given JDBC URL, extended by the driver options that {@code insert} requires. */
   String url(String given);
 
   /** Returns the SQL type for one of the generic types int, long, name, text and bytes. */

@@ -16,8 +16,8 @@ enum GrowthMeasure {
   REBALANCE(2, 0.5);
 
   /**
-   * The amount by which the exponent of a single step may exceed the limit. It corresponds to a
-   * measurement error of a factor of two.
+   * How far the growth exponent between two consecutive sizes may exceed {@code limit}. Sizes
+   * differ tenfold, so 0.3 (log10 of 2) tolerates a measurement error of a factor of two.
    */
   private static final double NOISE = 0.3;
 

@@ -86,7 +86,10 @@ final class GrowthServer implements AutoCloseable {
     return body;
   }
 
-  /** Reads all pages of a paginated list, with the given page size. */
+  /**
+   * Reads all pages of a REST list, with {@code limit} entries per page. Throws if there are too
+   * few pages for the expected number of {@code entries}.
+   */
   void getPages(String list, int limit, int entries) {
     int pages = 1;
     Matcher next = NEXT.matcher(get(list + "&limit=" + limit, "\"complete\""));
@@ -98,7 +101,10 @@ final class GrowthServer implements AutoCloseable {
     require(pages >= entries / limit, pages + " pages");
   }
 
-  /** Throws if a response is wrong, because a wrong response may be misleadingly fast. */
+  /**
+   * Throws unless {@code correct} is true. Responses are checked because a wrong response may be
+   * misleadingly fast.
+   */
   static void require(boolean correct, String found) {
     if (!correct) {
       throw new IllegalStateException("the server returned a wrong response: " + found);

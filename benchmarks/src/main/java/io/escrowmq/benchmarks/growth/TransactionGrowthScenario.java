@@ -47,7 +47,10 @@ final class TransactionGrowthScenario extends GrowthScenario {
     return outcome == LocalTransactionState.UNKNOW;
   }
 
-  /** Warms up with transactions of the opposite outcome, which appear in a different list. */
+  /**
+   * Warms up with transactions of the opposite outcome (committed instead of open, or the reverse),
+   * so that they do not appear in the list that is measured.
+   */
   @Override
   void warmUp() throws Exception {
     server.createTopic(TOPIC, QUEUES);

@@ -30,7 +30,7 @@ public record BenchmarkSetup(
     return String.format(Locale.ROOT, format, arguments);
   }
 
-  /** Formats a result with two decimal places, or with none from 100 on. */
+  /** Formats a value below 100 with two decimal places, and any other value as a whole number. */
   public static String formatResult(double value) {
     return format(value < 100 ? "%.2f" : "%,.0f", value);
   }

@@ -25,8 +25,8 @@ public record ClientLoad(Duration length, double perSecond) {
   }
 
   /**
-   * Returns a copy with the given rate per second. The latency of a late operation is measured from
-   * its due time.
+   * Returns a copy that performs {@code times} operations per second. Latency is then measured from
+   * each operation's scheduled start, even if the operation starts late.
    */
   public ClientLoad paced(double times) {
     return new ClientLoad(length, times);

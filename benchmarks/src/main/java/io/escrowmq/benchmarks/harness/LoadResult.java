@@ -27,8 +27,8 @@ public record LoadResult(long operations, long bytes, long nanos, Histogram late
   }
 
   /**
-   * Returns a copy with the same duration but a different count, such as the number of messages
-   * that reached another stage.
+   * Returns a copy with the same duration but a different count, such as the number of sent
+   * messages that are visible to consumers.
    */
   public LoadResult withOperations(long other) {
     return new LoadResult(other, bytes, nanos, latency);

@@ -46,10 +46,11 @@ public final class RocketMqProcess implements AutoCloseable {
    * Starts the name server and the broker and waits until both accept connections.
    *
    * <p>RocketMQ runs with its defaults, with four exceptions. It queues a send for up to 5 s, as
-   * EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. A
-   * thread in version 5.5.0 that spins once transactions pause for its batch interval
-   * (apache/rocketmq issue 10966) does so after 30 s instead of 3 s. Check-backs start after 10
-   * minutes instead of 6 s, so that they do not run during other measurements.
+   * EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. Its
+   * {@code transactionOpBatchInterval} is 30 s instead of 3 s, because in version 5.5.0 a thread
+   * starts to spin once there has been no transaction for that long (apache/rocketmq issue 10966).
+   * Check-backs start after 10 minutes instead of 6 s, so that they do not run during other
+   * measurements.
    *
    * @param flags the flags of the broker's JVM
    * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it

@@ -7,7 +7,9 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * The results of repeated rounds of one measurement, which alternate with the rounds of another.
+ * The results of repeated rounds of one measurement, for example of one server. Ratios pair each
+ * round with the same round of another {@code RoundResults}, because compared measurements
+ * alternate.
  */
 public final class RoundResults {
 

@@ -101,7 +101,7 @@ public final class StorageLoad {
     return provider.open(settings, StorageContext.system());
   }
 
-  /** Deletes the directory and returns it. */
+  /** Deletes the directory recursively, and returns its path. */
   public static Path deleteDirectory(Path store) throws IOException {
     boolean _ = FileSystemUtils.deleteRecursively(store);
     return store;

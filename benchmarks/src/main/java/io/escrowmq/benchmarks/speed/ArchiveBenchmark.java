@@ -96,8 +96,8 @@ public final class ArchiveBenchmark {
 
   private interface Load {
     /**
-     * Records the latencies in nanoseconds, if the load has any, and returns the number of
-     * messages.
+     * Sends messages and returns their number. A load that measures latency records it in {@code
+     * latencies}, in nanoseconds.
      */
     long run(MessageSender sender, Histogram latencies) throws Exception;
   }

@@ -80,8 +80,8 @@ final class BacklogBenchmark {
   }
 
   /**
-   * Runs the benchmark part {@code backlog}. Only one product has a backlog at a time, which halves
-   * the disk space needed.
+   * Runs the benchmark part {@code backlog}. Kafka and EscrowMQ get their backlogs one after the
+   * other, which halves the disk space needed.
    */
   void backlog() throws Exception {
     double rate = run.topRate() / 4;

@@ -29,7 +29,8 @@ record FloodBenchmark(SpeedRun run) {
 
   /**
    * The number of unmeasured messages that the quiet client sends first. During these 1.5 s, the
-   * flooding client reaches its in-flight limit and uses up the first second of its quota.
+   * flooding client reaches its in-flight limit and uses up the initial burst that its quota
+   * allows, which is one second's worth of messages.
    */
   private static final int LEAD_IN_MESSAGES = QUIET_RATE * 3 / 2;
 
@@ -211,8 +212,8 @@ record FloodBenchmark(SpeedRun run) {
   }
 
   /**
-   * Counts a failed send instead of ending the load. The time until the failure counts as its
-   * latency.
+   * Wraps a sender so that a failed send is counted in {@code errors} and does not end the load.
+   * The time until the failure counts as its latency.
    */
   private record ErrorCountingSender(MessageSender sender, AtomicLong errors)
       implements MessageSender {

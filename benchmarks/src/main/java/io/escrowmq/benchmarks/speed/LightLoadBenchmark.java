@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs {@code ./mq bench speed --what idle,light}, which measures a server with the default
- * settings without load and under a light load.
+ * settings: its memory while idle, and its CPU use and latency at a low message rate.
  */
 record LightLoadBenchmark(SpeedRun run) {
 

@@ -76,7 +76,9 @@ final class LinePlot {
     add(new Line(side, side, false), x, y);
   }
 
-  /** Adds the 99th and the 99.996th percentile. */
+  /**
+   * Adds one point to each of the server's two latency lines: the 99th and the 99.996th percentile.
+   */
   void add(String side, double x, LatencyResult latency) {
     add(new Line(side, side + ": p99", false), x, latency.millis(99));
     add(new Line(side, side + ": p99.996", true), x, latency.millis(99.996));

@@ -100,7 +100,10 @@ final class MeasurementRunner {
     warmUps.add(new WarmUp(side.broker(), kind.name()));
   }
 
-  /** Like {@link #warmUp} for a fixed rate, with half the time if the server is already warm. */
+  /**
+   * Like {@link #warmUp}, for sends at a fixed rate. Takes half of {@code --warm-seconds} if
+   * another load has already warmed the server up.
+   */
   void warmUpPaced(List<ComparedServer> sides, int bodyBytes, double rate) throws Exception {
     for (ComparedServer side : sides) {
       boolean warm = warmUps.stream().anyMatch(warmUp -> warmUp.broker().equals(side.broker()));
@@ -232,7 +235,10 @@ final class MeasurementRunner {
             .getTotalCount();
   }
 
-  /** Sends at a fixed rate, with the stall probes running; see {@link OpenLoopLoad#run}. */
+  /**
+   * Sends at a fixed rate while {@code StallProbes} measures the machine's own disk and scheduling
+   * delays; see {@link OpenLoopLoad#run}.
+   */
   LatencyResult paced(
       ComparedServer side,
       MessageSender sender,
@@ -259,7 +265,10 @@ final class MeasurementRunner {
     return topic;
   }
 
-  /** Sends this many bytes of bodies at the top rate. Returns the number of messages. */
+  /**
+   * Sends messages at the maximum rate until their bodies total {@code bytes}. Returns the number
+   * of messages.
+   */
   long fill(ComparedServer side, TopicSpec topic, long bytes) throws Exception {
     try (SendLoad load = new PipelinedLoad(side.broker().sender(topic), topic.bodyBytes())) {
       long messages = load.run(NO_TIME_LIMIT, Math.ceilDiv(bytes, topic.bodyBytes()));
@@ -270,7 +279,8 @@ final class MeasurementRunner {
   }
 
   /**
-   * Reads a whole topic, verifies the counts, and discards the topic.
+   * Reads a whole topic, checks that exactly the acknowledged messages were stored and received,
+   * and discards the topic.
    *
    * @param meanwhile runs while the consumer reads, and receives a test of whether the read has
    *     ended

@@ -14,9 +14,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends at a fixed rate, whether or not the server keeps up. A latency runs from the moment at
- * which the message was due, so a stall also counts for every message that the stall delays. Each
- * instance runs once.
+ * Sends at a fixed rate, whether or not the server keeps up. Latency is measured from each
+ * message's scheduled send time, so a stall also counts for every message that the stall delays.
+ * Each instance runs once.
  */
 final class OpenLoopLoad {
 
@@ -87,7 +87,10 @@ final class OpenLoopLoad {
     return result;
   }
 
-  /** Sends the messages up to the given count, or pauses if the client has no capacity. */
+  /**
+   * Sends until {@code untilCount} messages have been sent in total. If the client has no capacity,
+   * pauses briefly and returns.
+   */
   private void sendBurst(long startNanos, double intervalNanos, long untilCount)
       throws ExecutionException {
     while (sent < untilCount) {

@@ -7,8 +7,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
- * Sends without waiting, and checks the result of every send. The futures wait in a queue that only
- * the sending thread uses, so a message costs the generator no allocation and no atomic update.
+ * Sends without waiting, and checks the result of every send. The sending thread keeps the futures
+ * in its own queue instead of registering callbacks, so this class adds no allocation and no atomic
+ * update per message.
  */
 final class PipelinedLoad implements SendLoad {
 

@@ -40,7 +40,10 @@ final class RawFrames {
   private final int frameBytes;
   private final ByteBuffer ring;
 
-  /** The position in a frame of the counter digits of each message id. */
+  /**
+   * For each message id in a frame, the offset of the id's last 12 hexadecimal digits, which are
+   * overwritten with a counter.
+   */
   private final int[] counterOffsets;
 
   private final byte[] digits = new byte[COUNTER_DIGITS];

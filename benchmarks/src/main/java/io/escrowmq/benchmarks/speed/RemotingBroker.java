@@ -55,7 +55,7 @@ final class RemotingBroker implements MeasuredBroker {
   private final EscrowClient consumer;
 
   /**
-   * The processes of a product.
+   * The running server processes of EscrowMQ or RocketMQ.
    *
    * @param firstEscrowMq the server whose MQTT listener and REST API are used; empty for RocketMQ
    * @param stopper stops the processes

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A table with one row for each side, followed by the ratios of the first row to the others. */
+/**
+ * A table with one row for each compared server, followed by the ratios of the first row to each
+ * other row.
+ */
 final class ResultTable {
 
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -7,7 +7,8 @@ import java.time.Duration;
 interface SendLoad extends AutoCloseable {
 
   /**
-   * Sends at least one message, stops at either limit, and waits for all responses.
+   * Sends at least one message, stops after {@code length} or {@code maxMessages}, whichever comes
+   * first, and waits for all responses.
    *
    * @return the number of acknowledged messages
    */

@@ -34,7 +34,7 @@ final class ServerRegistry implements AutoCloseable {
   private int started;
   private boolean deleteLogs;
 
-  /** Starts a product in a new folder. */
+  /** Starts EscrowMQ, RocketMQ or Kafka in a new folder. */
   @FunctionalInterface
   private interface Starter {
     MeasuredBroker start(Path folder) throws Exception;
@@ -89,7 +89,10 @@ final class ServerRegistry implements AutoCloseable {
         steadyAfterBytes());
   }
 
-  /** Returns the server of {@code --baseline-jar}, without the user's flags and settings. */
+  /**
+   * Returns the server of {@code --baseline-jar}, or empty without that option. {@code
+   * --server-flags} and {@code --set} do not apply to this server.
+   */
   Optional<ComparedServer> baseline() throws Exception {
     Optional<Path> jar = options.path("baseline-jar");
     if (jar.isEmpty()) {

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the stalls of the machine while a latency is measured: one thread syncs a small write on
- * the servers' disk, and another thread only sleeps.
+ * Measures the machine's own delays during a latency measurement. One thread times small synced
+ * writes on the servers' disk, and another measures how late it wakes from short sleeps.
  */
 final class StallProbes implements AutoCloseable {
 

@@ -63,7 +63,10 @@ record ThroughputBenchmark(SpeedRun run) {
     }
   }
 
-  /** Returns the number of bytes that the server writes before one sync, at most. */
+  /**
+   * Returns the server's {@code group-bytes} setting: the maximum number of bytes that one sync
+   * covers.
+   */
   private int groupBytes() {
     String size =
         run.options().words("set").stream()

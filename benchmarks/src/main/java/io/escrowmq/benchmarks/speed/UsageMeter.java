@@ -28,7 +28,10 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
     this(broker.processes(), broker.directory());
   }
 
-  /** Returns the counters' current values. The device's are 0 if the directory has no device. */
+  /**
+   * Returns the counters' current values. The bytes read and written are 0 if the directory is not
+   * on a block device.
+   */
   ResourceUsage now() throws IOException {
     long compilerNanos = 0;
     for (ProcessHandle server : servers) {
@@ -80,7 +83,7 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
 
   private long deviceBytes(int field) throws IOException {
     long device = (Long) Files.getAttribute(directory, "unix:dev");
-    // The layout of dev_t in glibc's major(3) and minor(3).
+    // Split the device number as glibc's major(3) and minor(3) do.
     long major = (device >>> 8) & 0xFFF;
     long minor = (device & 0xFF) | ((device >>> 12) & 0xFFF00);
     Path counters = Path.of("/sys/dev/block", major + ":" + minor, "stat");

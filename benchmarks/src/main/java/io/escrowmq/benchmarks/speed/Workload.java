@@ -7,7 +7,8 @@ import java.io.IOException;
 /**
  * A kind of closed-loop load with its body size.
  *
- * @param requestsInFlight the number of unanswered raw frames; unused by the other kinds
+ * @param requestsInFlight the maximum number of unanswered requests; used only by {@code
+ *     RAW_SINGLES} and {@code RAW_BATCHES}
  */
 record Workload(Kind kind, int bodyBytes, int requestsInFlight) {
 

@@ -11,7 +11,10 @@ import io.escrowmq.streams.Windows;
 import java.time.Instant;
 import java.util.function.Function;
 
-/** The three topologies on the streams library, with its default settings. */
+/**
+ * Runs the benchmark's stateless, count and windowed topologies on the streams library, with the
+ * library's default settings.
+ */
 public final class EscrowApplication {
   private EscrowApplication() {}
 

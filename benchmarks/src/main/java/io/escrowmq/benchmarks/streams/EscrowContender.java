@@ -34,10 +34,16 @@ final class EscrowContender implements Contender {
   private final ServerProcess server;
   private final EscrowClient client;
 
-  /** Makes a sender wait, like Kafka's producer, before the client would refuse a message. */
+  /**
+   * Limits the unacknowledged sends to fewer than the client's maximum. At the limit a send then
+   * blocks, as in Kafka's producer, instead of being refused.
+   */
   private final Semaphore sendPermits = new Semaphore(8_000);
 
-  /** Caches window start times by their text in a key, which is slow to parse. */
+  /**
+   * Maps the window start in a result's ordering key from its text to milliseconds, because parsing
+   * the text for each result is slow.
+   */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
 
   /**

@@ -57,7 +57,7 @@ final class ResultVerifier implements Results {
     this.feeHashes = new int[shape.counts() ? 0 : cells];
   }
 
-  /** Registers that the given number of events, starting with the first, are in the input. */
+  /** Expects the results of the events numbered 0 to {@code events - 1}. */
   synchronized ResultVerifier expectFirst(int events) {
     if (shape.isSql()) {
       SqlExpectedResults.forEach(shape, generator, events, this::addFee);
@@ -70,8 +70,9 @@ final class ResultVerifier implements Results {
   }
 
   /**
-   * Registers an event that is about to be sent. The callback receives the time at which a result
-   * includes the event, unless the event is filtered out.
+   * Registers an event that is about to be sent. The callback receives the {@code
+   * System.nanoTime()} at which the first result that includes the event is read. It is never
+   * called for an event that is filtered out.
    */
   synchronized void expect(int number, LongConsumer readAtNanos) {
     int cell = add(generator.get(number));

@@ -21,7 +21,10 @@ final class SqlExpectedResults {
    */
   private static final int CLOSING_EVENTS = 2_000;
 
-  /** The number of events in one second of event time. The watermark also lags by one second. */
+  /**
+   * The number of events in one second of event time. The queries' watermark lags by one second,
+   * and therefore by this many events.
+   */
   static final int EVENTS_PER_SECOND = 1_000 * PaymentGenerator.EVENTS_PER_MS;
 
   private SqlExpectedResults() {}

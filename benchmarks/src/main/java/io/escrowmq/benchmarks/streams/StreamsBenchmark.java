@@ -146,7 +146,10 @@ public final class StreamsBenchmark {
     return atLeast(1, "queues", 4);
   }
 
-  /** Recursively starts the server of each side and measures when all are running. */
+  /**
+   * Starts the server of each side, one per recursive call, and runs the measurements once all
+   * servers are running.
+   */
   private void start(List<Contender.Provider> providers, String durability, List<Side> started)
       throws Exception {
     if (started.size() == providers.size()) {

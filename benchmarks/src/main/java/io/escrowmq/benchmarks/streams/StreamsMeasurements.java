@@ -65,7 +65,10 @@ final class StreamsMeasurements {
 
   record Figure(String what, double value) {}
 
-  /** The elapsed time and the CPU time of three processes, in nanoseconds. */
+  /**
+   * The elapsed time, and the CPU times of the application, the server and this process, which runs
+   * the clients. All are in nanoseconds.
+   */
   private record TimeUsage(long time, long application, long server, long clients) {
     static final TimeUsage ZERO = new TimeUsage(0, 0, 0, 0);
 
@@ -202,8 +205,8 @@ final class StreamsMeasurements {
   }
 
   /**
-   * Measures latency from the due time of each event, so that a stalled sender does not hide
-   * delays.
+   * Measures the time from each event's scheduled send time to its result. The actual send time is
+   * not used, so that a stalled sender does not hide delays.
    */
   List<Figure> latency(Job.Shape shape) throws Exception {
     int waiting = Math.min(sizes.events(), MAX_WARM_UP_EVENTS);
@@ -237,8 +240,8 @@ final class StreamsMeasurements {
   }
 
   /**
-   * Like {@link #latency} for an SQL query. The latency of a result is measured from the due time
-   * of the event that completes the result.
+   * Like {@link #latency} for an SQL query. The latency of a result is measured from the scheduled
+   * send time of the event that completes the result.
    */
   List<Figure> sqlLatency(Job.Shape shape) throws Exception {
     int backlog = Math.min(sizes.events(), MAX_SQL_WARM_UP_EVENTS);
@@ -291,8 +294,8 @@ final class StreamsMeasurements {
   }
 
   /**
-   * Measures recovery after a kill. Events are sent continuously from before the kill until the
-   * first result for an event sent after it.
+   * Kills the application, starts a replacement, and measures the recovery time. Events are sent
+   * continuously until the first result arrives for an event that was sent after the kill.
    */
   List<Figure> kill() throws Exception {
     int keys = sizes.stateKeys();
@@ -346,7 +349,7 @@ final class StreamsMeasurements {
       this.first = first;
     }
 
-    /** Returns the due time of the next event. */
+    /** Returns the {@code System.nanoTime()} at which the next event is scheduled to be sent. */
     long dueNanos() {
       return dueNanos(first + sent);
     }

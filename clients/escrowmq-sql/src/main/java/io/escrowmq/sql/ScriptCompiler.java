@@ -262,8 +262,9 @@ final class ScriptCompiler {
   }
 
   /**
-   * Reports a selected column that has the name of a target column at another position. An INSERT
-   * assigns columns by position, so this is usually a mistake.
+   * Detects a selected column that has the name of a target column at another position, which is
+   * usually a mistake because an INSERT assigns columns by position. Warns, or refuses the script
+   * if neither a column list nor a CREATE TABLE defines the order.
    */
   private void checkColumnOrder(
       ScriptStatement.Insert insert, List<String> selected, List<String> targets) {

@@ -23,8 +23,8 @@ public final class Sql {
    * #compile}.
    *
    * @param application the name of the stream application
-   * @throws SqlScriptException if the script is invalid, or has a destination or one of these
-   *     settings
+   * @throws SqlScriptException if the script is invalid, or uses {@code deliver-to}, {@code
+   *     on-error} or {@code idle-after}
    */
   public static Topology topology(String application, String script, SqlFunction... functions) {
     CompiledScript compiled = compile(application, script, List.of(functions));

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SqlFunction {
   /**
-   * Returns the name, in which letter case does not matter. It must not be that of a built-in
-   * function.
+   * Returns the function's name, which is case-insensitive and must differ from the names of
+   * built-in functions.
    */
   String name();
 
@@ -28,8 +28,8 @@ public interface SqlFunction {
   String resultType();
 
   /**
-   * Computes the result, also for NULL arguments. An exception fails the row, and {@code on-error}
-   * applies.
+   * Computes the result. Called even if arguments are NULL. An exception fails the row, which is
+   * then handled as the script's {@code on-error} setting specifies.
    */
   @Nullable Object apply(List<@Nullable Object> arguments);
 

@@ -8,7 +8,8 @@ import java.util.Map;
  * an external destination ({@code 'deliver-to'}).
  *
  * @param format {@code json} or {@code raw}
- * @param columns the columns of the message body; in a trial run, also the written metadata
+ * @param columns the columns of the message body; in a trial run, also the writable metadata
+ *     columns
  * @param options the table's WITH clause
  * @param written false if no INSERT writes the table
  * @param updating whether a row replaces the earlier row with the same ordering key

@@ -56,8 +56,8 @@ public final class SqlTrial {
    * A result row.
    *
    * @param table the output; a bare SELECT has the table {@code result}
-   * @param incomplete whether the row's window or match was still open when the trial run ended, or
-   *     its window or running result may lack rows from before the sample
+   * @param incomplete true if the result's window or pattern match was still open when the trial
+   *     run ended, or if the result may lack input rows that are older than the sample
    */
   public record Result(String table, String json, boolean incomplete) {}
 
@@ -192,7 +192,7 @@ public final class SqlTrial {
     feed(sample.stream().filter(it -> !tables.contains(it.topic())).toList(), Instant.EPOCH);
   }
 
-  /** Processes further messages, and then lets time pass until the given instant. */
+  /** Processes further messages, and then advances the trial run's clock to {@code now}. */
   public void feed(List<SqlMessage> messages, Instant now) {
     if (firstIncomplete != Integer.MAX_VALUE) {
       throw new IllegalStateException("the trial run has finished");
@@ -239,7 +239,9 @@ public final class SqlTrial {
     }
   }
 
-  /** Lets time pass until the given instant, and then closes all open windows and matches. */
+  /**
+   * Advances the trial run's clock to {@code now}, and then closes all open windows and matches.
+   */
   public void finish(Instant now) {
     feed(List.of(), now);
     firstIncomplete = results().size();

@@ -115,7 +115,7 @@ record Aggregator<V, R>(
   }
 
   static <V, A> Aggregator<V, A> aggregate(A first, BiFunction<A, V, A> add, Format<A> values) {
-    // Each key starts with its own copy, because the function may modify its argument.
+    // The initial accumulator is decoded anew for each key, because add may modify its argument.
     byte[] initial = values.encode(first);
     Function<byte[], A> read = bytes -> StandardFormats.decoded(values, bytes);
     Adder<V> adder =

@@ -26,8 +26,9 @@ public interface Context<S, R> {
   Instant time();
 
   /**
-   * Schedules one call of {@link Processor#timer} for this millisecond of event time, however often
-   * it is requested. A timer callback may only schedule a later timer.
+   * Schedules a call of {@link Processor#timer} at the event time {@code due}. Several requests for
+   * the same key and millisecond cause only one call. A timer callback may only schedule a later
+   * timer.
    */
   default void scheduleTimer(Instant due) {
     wake(due);
@@ -41,7 +42,7 @@ public interface Context<S, R> {
 
   void emit(R result);
 
-  /** Cancels the key's timer for this millisecond, if there is one. */
+  /** Cancels the key's timer for the millisecond of {@code due}, if there is one. */
   default void cancelTimer(Instant due) {
     throw new UnsupportedOperationException(
         getClass().getName() + " does not implement cancelTimer()");
@@ -68,10 +69,10 @@ public interface Context<S, R> {
     /** Returns copies of the values between two positions, inclusive, in order. */
     List<E> values(long from, long to);
 
-    /** Returns the highest position with a value that is at most the given position. */
+    /** Returns the highest occupied position at or below the given position. */
     OptionalLong floor(long position);
 
-    /** Returns the lowest position with a value that is at least the given position. */
+    /** Returns the lowest occupied position at or above the given position. */
     OptionalLong ceiling(long position);
   }
 }

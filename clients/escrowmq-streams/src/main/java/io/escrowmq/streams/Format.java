@@ -55,8 +55,9 @@ public interface Format<V> {
   }
 
   /**
-   * Returns the format for values with the metadata of their messages. An input in this format has
-   * each message's ordering key, tag, keys and properties, and {@code to} sends them.
+   * Returns a format that combines a value with its message's ordering key, tag, keys and
+   * properties. A stream in this format reads that metadata from its input topic, and {@code
+   * Stream.to} sets it on the messages that are sent.
    *
    * @param values the format of the body
    */
@@ -66,7 +67,8 @@ public interface Format<V> {
 
   /**
    * Returns the format for input messages with their id and times in addition to the metadata of
-   * {@link #message}. {@code to} sends the message, which gets a new id and new times.
+   * {@link #message}. {@code Stream.to} sends only the value and that metadata; the sent message
+   * gets a new id and new times.
    *
    * @param values the format of the body
    */

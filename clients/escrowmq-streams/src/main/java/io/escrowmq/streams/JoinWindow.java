@@ -3,11 +3,11 @@ package io.escrowmq.streams;
 import java.time.Duration;
 
 /**
- * The times at which an event of the other stream matches an event of this stream, relative to the
- * time of this stream's event. Both bounds are inclusive, and are whole milliseconds of at most ten
- * years.
+ * The time range of a stream-stream join. In {@code left.join(.., right, ..)}, two events match if
+ * the right event's time minus the left event's time lies in this range. Both bounds are inclusive,
+ * and are whole milliseconds of at most ten years.
  *
- * @param from the earliest time; negative for a time before the event
+ * @param from the earliest time; negative if the right event may precede the left event
  * @param to the latest time
  */
 public record JoinWindow(Duration from, Duration to) {
@@ -26,7 +26,10 @@ public record JoinWindow(Duration from, Duration to) {
     return new JoinWindow(time.negated(), time);
   }
 
-  /** Matches events of the other stream from this stream's event until the given time after it. */
+  /**
+   * Matches a right event that follows the left event by at most the given time, or has the same
+   * time.
+   */
   public static JoinWindow after(Duration time) {
     return new JoinWindow(Duration.ZERO, time);
   }

@@ -15,8 +15,8 @@ public sealed interface Keyed<K, V> extends Aggregates<K, V> permits KeyedNode {
   Table<K, V> latest(String store);
 
   /**
-   * Makes the events that pass a test delete their key from the following aggregate, which must
-   * have no windows. The key's next event starts a new aggregate.
+   * Selects deletion events for the aggregate that follows, which must have no windows. An event
+   * that passes the test deletes its key's value, and the key's next event starts a new value.
    */
   Keyed<K, V> deleteOn(Predicate<V> test);
 

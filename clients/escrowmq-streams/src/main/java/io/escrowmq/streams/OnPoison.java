@@ -3,7 +3,8 @@ package io.escrowmq.streams;
 /** The handling of an event for which a function or format has failed three times. */
 public enum OnPoison {
   /**
-   * Parks the event's task until an operator resumes it. Other tasks continue, and nothing is lost.
+   * Parks (stops) the event's task until an operator resumes the task. Other tasks continue, and
+   * nothing is lost.
    */
   STOP,
   /**

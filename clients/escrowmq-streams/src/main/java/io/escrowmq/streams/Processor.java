@@ -14,8 +14,8 @@ public interface Processor<K, V, S, R> {
 
   /**
    * Called when an event arrives and is buffered for sorting; only if the stream uses {@link
-   * Keyed#inOrder}. Before {@link #event} is called, this method has seen all of the key's events
-   * of the same millisecond.
+   * Keyed#inOrder}. By the time that {@link #event} is called for an event, this method has been
+   * called for all events with the same key and millisecond.
    */
   default void buffered(K key, V value, Context<S, R> context) {}
 

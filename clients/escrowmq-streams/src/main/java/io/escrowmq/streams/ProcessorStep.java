@@ -137,8 +137,8 @@ final class ProcessorStep<K, V, S, R> {
   }
 
   /**
-   * Calls the processor. Results are forwarded only after it returns, so that it cannot catch the
-   * exceptions of later steps.
+   * Calls the processor. Results are forwarded only after the processor has returned, so that its
+   * code cannot catch the exceptions of later steps.
    */
   private void call(ProcessingContext context, boolean isTimer, Consumer<Context<S, R>> method) {
     Call call = new Call(new KeySlots(store, context), isTimer);

@@ -24,8 +24,9 @@ final class RepartitionStep<V> {
       HexFormat.of().parseHex("00ff7c1e9b52d4a8036fe1c7b9402d85");
 
   /**
-   * The input bytes of an event are reused up to this size. A larger event is encoded again,
-   * because the decoded value may contain only a small part of the input.
+   * An event whose input message has at most this size is repartitioned as the message's original
+   * bytes. A larger event is encoded again, because the decoded value may contain only a small part
+   * of the input.
    */
   private static final int MAX_REUSED_BYTES = 4 << 10;
 
@@ -101,9 +102,9 @@ final class RepartitionStep<V> {
   }
 
   /**
-   * Sends an event to the partition of its key. The event passes through its format unless the
-   * format is lossless, so the result is the same whether the event goes through a queue or stays
-   * in memory.
+   * Sends an event to the partition of its key. Unless the format is lossless, the step receives
+   * the event as decoded from its bytes, so the result is the same whether the event goes through a
+   * queue or stays in memory.
    *
    * @param input the bytes from which this step's format decoded the event, if they are known
    */

@@ -241,7 +241,8 @@ final class RunningStreams implements Streams {
   public void close() {
     closing.countDown();
     instance.workers().forEach(StreamsInstance.Worker::wake);
-    // Do not wait for unreachable brokers; nothing is lost by skipping them.
+    // Wait only briefly for the threads if the brokers are unreachable. Uncommitted events are
+    // processed again by the tasks' next owner.
     long untilNanos =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(

@@ -19,7 +19,8 @@ record SessionWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregato
   @Override
   public boolean add(KeySlots key, V value, @Nullable Results changes) {
     long timeMs = key.context().timeMs();
-    // Sessions are more than one gap apart, so an event touches at most two.
+    // Sessions are more than one gap apart, so at most two sessions lie within one gap of the
+    // event.
     List<StateSlot> touched =
         key
             .state()

@@ -111,7 +111,7 @@ final class StandardFormats {
     return isMessage(format) || format instanceof OfInputs<?>;
   }
 
-  /** Returns the format of the body of a message in the given format. */
+  /** Returns the body format that a format with metadata wraps, or any other format unchanged. */
   static Format<?> bodyOf(Format<?> format) {
     if (format instanceof OfInputs<?> inputs) {
       return inputs.messages().values();
@@ -133,7 +133,10 @@ final class StandardFormats {
     return format instanceof OfMessages<?>;
   }
 
-  /** Returns the bytes from which a format decodes the current input message. */
+  /**
+   * Returns the bytes to pass to the format's {@code decode} for the current input message: the
+   * body, combined with the message's metadata if the format has metadata.
+   */
   static byte[] input(Format<?> format, byte[] body, ProcessingContext context) {
     if (format instanceof OfInputs<?>) {
       ReadEvents.Event event = context.message();
@@ -178,7 +181,8 @@ final class StandardFormats {
   }
 
   /**
-   * Decodes an event of an input stream, and names the remedy if the format rejects a tombstone.
+   * Decodes an event of an input stream. If the format rejects an empty body, the exception
+   * explains how to read tombstones.
    */
   static <V> V decodedEvent(Format<V> format, byte[] bytes) {
     try {

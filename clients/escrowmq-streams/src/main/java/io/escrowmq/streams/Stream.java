@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Stream<V> permits StreamNode {
   /**
    * Assigns the event time. By default, the event time is the time at which the message was sent.
-   * This step must come before {@link #keyBy}, and must be the same for all events of a topic that
-   * reach a {@code keyBy}.
+   * This step must come before {@link #keyBy}, and all events of a topic that reach a {@code keyBy}
+   * must get their time from the same step.
    */
   Stream<V> timestamps(Function<V, Instant> time);
 
@@ -25,9 +25,9 @@ public sealed interface Stream<V> permits StreamNode {
 
   /**
    * Applies {@link OnPoison#SKIP} and {@link OnPoison#DEAD_LETTER} to each value of this stream,
-   * instead of to the event or timer that produced the value. If a step up to the next {@link
-   * #keyBy} fails, the state and the other results of that event or timer are kept. This step must
-   * come after a {@code keyBy}.
+   * instead of to the event or timer that produced the value. If a step between this one and the
+   * next {@link #keyBy} fails for a value, the state and the other results of that event or timer
+   * are kept. This step must come after a {@code keyBy}.
    *
    * @param name identifies this step in its dead letters, which resume here when they are resent;
    *     follows the rules of {@link #keyBy}

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A value with the metadata of its message. Topologies read and send this type through {@link
  * Format#message}.
  *
- * @param orderingKey the ordering key, or empty if there is none. A result without an ordering key
- *     gets the key of its event
+ * @param orderingKey the ordering key, or empty if there is none. If it is empty in a message that
+ *     a topology sends, the key of the event being processed is used
  * @param tag the tag, or empty if there is none. For an MQTT or CoAP message, the tag is the path
  *     without its first level
  * @param keys the keys by which operators can find the message; they contain no spaces

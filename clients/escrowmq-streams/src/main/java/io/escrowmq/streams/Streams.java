@@ -164,8 +164,8 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Takes processor time and memory from a budget for several applications, which replaces {@link
-     * #memory}.
+     * Makes the instance take CPU time and memory from a budget that several applications share.
+     * The setting {@link #memory} is then ignored.
      */
     public Builder share(SharedResources resources) {
       pool = resources.pool;
@@ -173,9 +173,9 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Sets whether the start deletes the stores that only earlier versions of the topology have.
-     * The default is false, so that a rollback finds its state. The tables of input topics are
-     * always kept.
+     * Sets whether starting the instance deletes the stores that only earlier versions of the
+     * topology have. The default is false, so that an earlier version finds its state if it is
+     * deployed again. The tables of input topics are always kept.
      */
     public Builder deleteRemovedState(boolean delete) {
       deletesRemovedState = delete;
@@ -234,8 +234,8 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Sets the lease: how long an instance that hangs with its connection open keeps its tasks,
-     * from 1 s to 10 minutes. The default is 10 s.
+     * Sets the lease: how long an instance keeps its tasks if it hangs while its connection stays
+     * open. The range is 1 s to 10 minutes, and the default is 10 s.
      */
     public Builder lease(Duration time) {
       if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofMinutes(10)) > 0) {
@@ -275,7 +275,7 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Starts the instance with a wrapper around the requests to each broker. The operator must
+     * Starts the instance with a wrapper around the requests to each broker. {@code network} must
      * return equal wrappers for equal arguments.
      */
     Streams start(Topology topology, UnaryOperator<StreamRequests> network) {

@@ -27,7 +27,8 @@ public sealed interface Table<K, V> permits TableNode {
 
   /**
    * Sends the last value of each changed key in each commit, with the key as the ordering key. A
-   * deleted key is sent as an empty message. A window appends {@code /start/end} to its key.
+   * deleted key is sent as an empty message. For a window, the ordering key is {@code
+   * key/start/end}.
    */
   void to(String topic);
 
@@ -91,8 +92,8 @@ public sealed interface Table<K, V> permits TableNode {
 
   /**
    * Makes this table delete a key when event time has passed the key's latest event by the given
-   * lifetime. The conditions of {@link #deleteWhen} apply. A new or changed lifetime applies to a
-   * stored key from its next event.
+   * lifetime. The conditions of {@link #deleteWhen} apply. If a later version of the topology adds
+   * or changes the lifetime, a stored key gets the new lifetime with its next event.
    *
    * @return this table
    */

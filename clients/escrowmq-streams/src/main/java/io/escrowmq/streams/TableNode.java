@@ -46,7 +46,10 @@ final class TableNode<K, V> implements Table<K, V> {
    */
   private @Nullable EventTimeSource eventTimeSource;
 
-  /** True once another step depends on the table's event time. */
+  /**
+   * True once another step uses the table. From then on, {@code deleteWhen} and {@code expireAfter}
+   * are rejected.
+   */
   private boolean used;
 
   /**
@@ -141,7 +144,10 @@ final class TableNode<K, V> implements Table<K, V> {
     return source.store().name();
   }
 
-  /** Returns the event time of the table's changes, for a step that follows the table. */
+  /**
+   * Returns the origin of the event time of the table's changes, and marks the table as used by
+   * another step. Throws for the state of a processor.
+   */
   EventTimeSource eventTimeSource() {
     if (eventTimeSource == null) {
       throw new IllegalArgumentException(
@@ -151,7 +157,10 @@ final class TableNode<K, V> implements Table<K, V> {
     return eventTimeSource;
   }
 
-  /** Returns the rows, for a step that needs a table without windows. */
+  /**
+   * Returns the writer of the table's rows, and marks the table as used. Throws for a table of
+   * windows.
+   */
   TableRows<K, V> rows() {
     eventTimeSource();
     if (rows == null) {
@@ -162,7 +171,7 @@ final class TableNode<K, V> implements Table<K, V> {
     return rows;
   }
 
-  /** Returns the current key of a table without windows. */
+  /** Decodes the key of the row that is being processed. Only for a table without windows. */
   K key(ProcessingContext context) {
     return source.keyOf().apply(context.key(), Span.NONE);
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the committed rows of a table, page by page. Pages are not a consistent snapshot, but a row
- * that exists throughout is on exactly one page. Immutable and thread-safe.
+ * that exists from the first to the last read is on exactly one page. Immutable and thread-safe.
  *
  * <pre>{@code
  * TableQuery<String, Long> query = streams.query(counts).prefix("/shop/");
@@ -64,7 +64,7 @@ public final class TableQuery<K, V> {
       Function<KeyState, NavigableMap<TableNode.Span, byte[]>> rows,
       Function<byte[], V> read) {}
 
-  /** The first row of a page. */
+  /** The position at which a page starts: the key and the window of its first row. */
   private record Cursor(StateKey key, TableNode.Span window) {
     String text() {
       ByteWriter out =
@@ -216,7 +216,10 @@ public final class TableQuery<K, V> {
             .map(it -> source.read().apply(it.getValue())));
   }
 
-  /** Returns the windows of the given window's key that start between its bounds, inclusive. */
+  /**
+   * Returns the windows of {@code bounds.key()} that start between {@code bounds.start()} and
+   * {@code bounds.end()}, inclusive.
+   */
   static <K, V> Map<Window<K>, V> windows(TableQuery<Window<K>, V> query, Window<K> bounds) {
     Source<Window<K>, V> source = query.source;
     StateKey stored = query.storedKey(bounds);

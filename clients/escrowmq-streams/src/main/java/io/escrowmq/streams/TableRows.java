@@ -55,13 +55,18 @@ final class TableRows<K, V> {
     storesOfExpiry.add(other);
   }
 
-  /** Returns the current key's row for a join. A row that has expired by now counts as deleted. */
+  /**
+   * Returns the current key's row for a join. A row that has expired at the current event time
+   * counts as deleted.
+   */
   @Nullable V find(ProcessingContext context) {
     byte[] stored = hasExpired(context) ? null : context.state(store).get(StateSlot.ONLY);
     return stored == null ? null : read.apply(stored);
   }
 
-  /** Returns the current key's stored row for an update. */
+  /**
+   * Returns the current key's stored row, or null if there is none. Deletes an expired row first.
+   */
   byte @Nullable [] current(ProcessingContext context) {
     expireIfDue(context);
     return context.state(store).get(StateSlot.ONLY);

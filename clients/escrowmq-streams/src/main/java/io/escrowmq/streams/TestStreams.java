@@ -167,7 +167,8 @@ public final class TestStreams implements Streams {
   }
 
   /**
-   * Delivers all messages that the given code sends to the tasks at once, as happens under load.
+   * Runs {@code sends}, and only then lets the tasks process the sent messages, all at once, as
+   * happens under load.
    */
   public void together(Runnable sends) {
     batching = true;

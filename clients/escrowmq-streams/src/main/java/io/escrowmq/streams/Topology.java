@@ -25,8 +25,8 @@ public sealed interface Topology permits TopologyGraph {
   String application();
 
   /**
-   * Returns a stream of a topic's messages, starting at the oldest retained message. Each topic can
-   * be named only once.
+   * Returns a stream of a topic's messages, starting at the oldest retained message. A topology can
+   * read each topic only once, as a stream or as a table.
    */
   <V> Stream<V> stream(String topic, Format<V> values);
 
@@ -40,10 +40,10 @@ public sealed interface Topology permits TopologyGraph {
   <K, V> Table<K, V> table(String topic, Format<K> keys, Format<V> values);
 
   /**
-   * Returns a table of the newest message for each key, where the key is part of the value. Use it
-   * for producers that set no ordering key. If they also cannot send an empty message, let them
-   * mark a deleted row, and call {@link Table#deleteWhen}. An empty message still deletes the row
-   * of its ordering key.
+   * Returns a table of the newest message for each key, where the key is part of the value. Use
+   * this method for producers that set no ordering key. If they also cannot send an empty message,
+   * let them mark a deletion in the value, and test for that mark with {@link Table#deleteWhen}. An
+   * empty message still deletes the row of its ordering key.
    */
   <K, V> Table<K, V> table(String topic, Function<V, K> key, Format<K> keys, Format<V> values);
 
@@ -72,7 +72,10 @@ public sealed interface Topology permits TopologyGraph {
    */
   void version(String version);
 
-  /** Exempts the stream of a topic from {@link Streams.Builder#startFrom}, like a table. */
+  /**
+   * Makes a topic's stream start at the oldest message, as a table does, even if {@link
+   * Streams.Builder#startFrom} is set.
+   */
   void readFromOldest(String topic);
 
   /** Describes the steps as text and as a Mermaid diagram. */

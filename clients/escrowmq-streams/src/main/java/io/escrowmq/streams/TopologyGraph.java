@@ -92,7 +92,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     return topic;
   }
 
-  /** Generates a name for an unnamed step that is stable across versions of the topology. */
+  /** Generates an unnamed step's name, which is the same in every version of the topology. */
   static String nameOf(String kind, String about) {
     String plain = kind + "-" + about;
     if (Plan.NAME.matcher(plain).matches()) {
@@ -318,7 +318,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     return compatibility;
   }
 
-  /** Returns a table of this topology. */
+  /** Casts a table to its implementation. Throws if the table belongs to another topology. */
   <K, V> TableNode<K, V> own(Table<K, V> table) {
     TableNode<K, V> own = (TableNode<K, V>) table;
     requireOwn(own.graph());
@@ -334,10 +334,10 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   }
 
   /**
-   * Applies a changed grace period to a store.
+   * Applies a changed grace period to a store's timers and to the steps that receive its results.
    *
    * @param shiftMs see {@link CompiledTopology.TimerStep#shiftMs}
-   * @param delayMs the time by which results may lag the shifted watermark
+   * @param delayMs how far the results' event times may lag the store's watermark after the shift
    */
   void shift(String store, long shiftMs, long delayMs) {
     for (int i = 0; i < steps.size(); i++) {

@@ -24,8 +24,8 @@ interface WindowStrategy<V> {
   }
 
   /**
-   * Adds an event and reports the changes to the listener, if there is one. Returns false if the
-   * event is late.
+   * Adds an event to its windows, and reports each changed window to {@code changes}, unless that
+   * is null. Returns false if the event is late.
    */
   boolean add(KeySlots key, V value, @Nullable Results changes);
 

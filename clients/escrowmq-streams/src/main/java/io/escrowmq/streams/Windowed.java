@@ -26,7 +26,8 @@ public sealed interface Windowed<K, V> extends Aggregates<Window<K>, V> permits 
    * Adds each event to an accumulator. Trailing and session windows merge partial accumulators
    * instead of storing their events, so events are not necessarily added in event-time order.
    *
-   * @param first the accumulator without events; merging it must have no effect
+   * @param first the initial accumulator; merging it with another accumulator must not change that
+   *     accumulator
    * @param merge combines an earlier and a later accumulator; must be associative
    */
   <A> Table<Window<K>, A> aggregate(
@@ -34,7 +35,7 @@ public sealed interface Windowed<K, V> extends Aggregates<Window<K>, V> permits 
 
   /**
    * Keeps each window for queries after it has closed, until the watermark has passed the window's
-   * end by its grace period and this time. A closed window accepts no events.
+   * end by the grace period plus {@code retention}. A closed window accepts no events.
    */
   Windowed<K, V> keepClosed(Duration retention);
 }

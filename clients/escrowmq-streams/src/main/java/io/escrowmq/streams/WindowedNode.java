@@ -133,8 +133,8 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     private final WindowStrategy.Results results = this::report;
 
     /**
-     * The grace period when the application first started. The due times of stored timers include
-     * this grace period, so it stays in use after the topology has changed the period.
+     * The grace period when the application first started. Stored timers were computed with it, so
+     * new timers use it too. A changed grace period shifts the store's watermark instead.
      */
     private volatile long firstGraceMs = rules.graceMs();
 

@@ -22,8 +22,8 @@ public sealed interface Windows permits WindowDefinition {
   }
 
   /**
-   * Returns one window per event, which covers the time up to that event. The cost of an event is
-   * proportional to the number of events in its window.
+   * Returns one window per event, which has the length {@code size} and ends at the event's time.
+   * The cost of an event is proportional to the number of events in its window.
    */
   static Windows trailing(Duration size) {
     return WindowDefinition.of(WindowDefinition.Kind.TRAILING, size);

@@ -24,12 +24,18 @@ public final class FlinkApplication {
           "restart-strategy.type=none",
           "table.local-time-zone=UTC");
 
-  /** Static, because Flink serializes functions. */
+  /**
+   * Called for each event. The field is static because Flink serializes {@code EventObserver},
+   * which therefore cannot hold the callback itself.
+   */
   private static volatile Runnable eventCallback = () -> {};
 
   private FlinkApplication() {}
 
-  /** The function {@link SqlQueries#OBSERVER}. */
+  /**
+   * Implements the SQL function {@link SqlQueries#OBSERVER}, which notifies the benchmark of each
+   * event.
+   */
   public static final class EventObserver extends ScalarFunction {
     public boolean eval(Long id) {
       eventCallback.run();

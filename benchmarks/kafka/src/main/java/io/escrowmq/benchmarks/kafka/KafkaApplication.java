@@ -20,8 +20,8 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.WindowedSerdes;
 
 /**
- * The three topologies on Kafka Streams. Counts and windows use the binary formats of Kafka
- * Streams.
+ * Runs the benchmark's stateless, count and windowed topologies on Kafka Streams. Counts and
+ * windowed keys are written with the binary serdes of Kafka Streams.
  */
 public final class KafkaApplication {
   private KafkaApplication() {}

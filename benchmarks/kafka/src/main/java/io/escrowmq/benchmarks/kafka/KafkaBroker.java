@@ -8,7 +8,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 
-/** Formats a new directory and runs a broker on it until standard input ends. */
+/**
+ * Formats a new KRaft storage directory, and runs a Kafka broker on it until standard input ends.
+ */
 public final class KafkaBroker {
   static final String STARTED = "the broker has started";
 

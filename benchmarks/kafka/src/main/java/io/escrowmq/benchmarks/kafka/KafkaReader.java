@@ -30,7 +30,7 @@ final class KafkaReader implements AutoCloseable {
     List<TopicPartition> all =
         IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(job.output(), i)).toList();
     consumer.assign(all);
-    // Connect here, outside the measured time.
+    // Asking for the positions makes the consumer connect here, before the measured time begins.
     all.forEach(consumer::position);
     this.thread = Thread.ofPlatform().daemon().start(() -> read(consumer, job.shape(), results));
   }
@@ -57,7 +57,10 @@ final class KafkaReader implements AutoCloseable {
     }
   }
 
-  /** Returns the trailing long, which is a count or the window start that follows a key. */
+  /**
+   * Returns the last eight bytes as a long. In a value they are the count, and in a windowed key
+   * the window's start.
+   */
   private static long last(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
   }

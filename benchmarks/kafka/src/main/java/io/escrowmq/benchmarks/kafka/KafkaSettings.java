@@ -63,8 +63,8 @@ final class KafkaSettings {
   private KafkaSettings() {}
 
   /**
-   * Returns the settings tuned for one measurement, because Kafka Streams trades throughput against
-   * latency.
+   * Returns the Kafka Streams settings for one measurement. Each measurement has its own, because
+   * settings such as the commit interval trade throughput against latency.
    */
   static List<String> of(Job.Part part) {
     return switch (part) {

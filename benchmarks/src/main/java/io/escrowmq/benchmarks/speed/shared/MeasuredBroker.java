@@ -51,7 +51,10 @@ public interface MeasuredBroker extends AutoCloseable {
   /** Returns the sum of the end offsets of the topic's queues. */
   long storedMessages(TopicSpec topic) throws Exception;
 
-  /** Frees the disk space of a topic, unless the product leaves that to its retention. */
+  /**
+   * Frees the disk space of a topic. May do nothing for a broker that frees space only through
+   * retention.
+   */
   void discard(TopicSpec topic) throws Exception;
 
   /** Stops the product. */

@@ -51,8 +51,8 @@ public record Job(String name, String input, Shape shape, Part part, boolean rek
   }
 
   /**
-   * Returns the grace period of a window. It is long when re-keying, because after a repartition
-   * topic Kafka Streams treats the events of a slower partition as late.
+   * Returns the grace period of a window. It is one hour if the job repartitions its input ({@code
+   * rekey}), because Kafka Streams would otherwise treat the events of a slower partition as late.
    */
   public Duration grace() {
     return rekey ? Duration.ofHours(1) : WINDOW;

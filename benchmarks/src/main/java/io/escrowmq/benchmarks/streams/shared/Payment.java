@@ -4,7 +4,10 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The input event, with the functions that both sides apply. Events are counted by card. */
+/**
+ * The input event, with the functions that all compared systems apply to it. Events are counted by
+ * card.
+ */
 public record Payment(long id, String card, String shop, long cents, long atMs) {
   private static final ObjectReader READER = JsonMapper.shared().readerFor(Payment.class);
   private static final ObjectWriter WRITER = JsonMapper.shared().writerFor(Payment.class);

@@ -2,7 +2,7 @@ package io.escrowmq.benchmarks.streams.shared;
 
 import java.util.List;
 
-/** The queries of {@code ./mq bench sql}, which have the same text on both sides. */
+/** The queries of {@code ./mq bench sql}, which have the same text for EscrowMQ and Flink. */
 public final class SqlQueries {
   /**
    * The name of the SQL function that notifies the benchmark of each event, so that a measurement

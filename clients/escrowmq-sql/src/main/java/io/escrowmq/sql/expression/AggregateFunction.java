@@ -18,8 +18,8 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An aggregate over the values that are not NULL. Accumulators are immutable values that {@link
- * RowFormat} can store ({@code docs/formats/sql.md}); null is the empty accumulator.
+ * An SQL aggregate function, such as SUM. It ignores NULL values. Accumulators are immutable values
+ * that {@link RowFormat} can store ({@code docs/formats/sql.md}); null is the empty accumulator.
  */
 public final class AggregateFunction {
   public static final int MAX_DISTINCT_VALUES = 1_000;

@@ -20,8 +20,8 @@ import org.apache.calcite.rex.RexLiteral;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A function call whose operands have been validated and compiled. A function's implementation
- * receives it at compile time, and builds an {@link Expression} from it.
+ * A function call whose operands have been validated and compiled. When a script is compiled, the
+ * function's implementation builds an {@link Expression} from this object.
  */
 final class BoundCall {
   private final RexCall call;
@@ -87,7 +87,10 @@ final class BoundCall {
     return operands;
   }
 
-  /** Returns an operand converted to a type without loss. */
+  /**
+   * Returns an expression that converts an operand to the given type. Throws if the conversion
+   * needs an explicit CAST.
+   */
   Expression operandAs(int index, RelDataType type) {
     return TypeConverter.assign(operand(index), type(index), type);
   }

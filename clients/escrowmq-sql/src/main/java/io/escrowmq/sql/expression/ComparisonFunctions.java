@@ -17,7 +17,8 @@ import org.apache.calcite.sql.type.ReturnTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Comparisons. Numbers of different types compare by value; a string constant may stand for a time.
+ * Comparisons. Numbers of different types compare by value; a string constant that is compared with
+ * a TIMESTAMP or DATE is parsed as that type.
  */
 final class ComparisonFunctions {
   private ComparisonFunctions() {}

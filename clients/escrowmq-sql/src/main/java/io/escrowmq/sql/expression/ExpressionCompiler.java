@@ -26,8 +26,8 @@ import org.apache.calcite.util.TimestampString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles Calcite's expressions. A compiled expression throws {@link RowException} with its line
- * and column in the script.
+ * Compiles Calcite's expressions. If a compiled expression fails for a row, it throws {@link
+ * RowException} with the expression's line and column in the script.
  */
 public final class ExpressionCompiler {
   private final FunctionRegistry functions;
@@ -46,7 +46,10 @@ public final class ExpressionCompiler {
     return node instanceof RexCall call && call.getOperator().getName().equals("PROCTIME");
   }
 
-  /** Returns a function that evaluates each of the expressions. */
+  /**
+   * Returns a function that evaluates the expressions for an input row, and returns their values as
+   * a new row.
+   */
   public static Function<Row, Row> rowOf(List<Expression> expressions) {
     Expression[] all = expressions.toArray(Expression[]::new);
     return row -> {

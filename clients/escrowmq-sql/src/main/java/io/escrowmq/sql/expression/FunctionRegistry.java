@@ -80,7 +80,10 @@ public final class FunctionRegistry implements SqlOperatorTable {
     operators.put(operator.getName(), operator);
   }
 
-  /** Implements an operator or a function with special syntax, whose types Calcite checks. */
+  /**
+   * Registers the implementation of an operator, or of a function with special syntax, that Calcite
+   * already declares and type-checks.
+   */
   void implement(String name, Function<BoundCall, Expression> implementation) {
     implementations.put(name, implementation);
   }
@@ -93,7 +96,10 @@ public final class FunctionRegistry implements SqlOperatorTable {
     define(name, parameters, binding -> result, implementation);
   }
 
-  /** Defines a function; see {@link FunctionSignature} for the parameters. */
+  /**
+   * Declares a function to Calcite and registers its implementation. {@code parameters} has the
+   * syntax of {@link FunctionSignature}.
+   */
   void define(
       String name,
       String parameters,

@@ -22,7 +22,10 @@ record FunctionSignature(String name, List<String> parameters) {
         name, parameters.isEmpty() ? List.of() : List.of(parameters.split(", ", -1)));
   }
 
-  /** Returns a type inference that first checks the arguments. */
+  /**
+   * Wraps Calcite's inference of the result type, so that a call whose argument types do not fit
+   * this signature is rejected first.
+   */
   SqlReturnTypeInference checking(SqlReturnTypeInference result) {
     return binding -> {
       List<RelDataType> types = binding.collectOperandTypes();

@@ -85,7 +85,10 @@ final class NumberFunctions {
         "ATAN2", "NUMBER, NUMBER", SqlTypes.DOUBLE, call -> floating(call, StrictMath::atan2));
   }
 
-  /** The form with two operands rounds a time to a unit, as in {@code FLOOR(ts TO DAY)}. */
+  /**
+   * Implements FLOOR and CEIL. With two operands, the call rounds a time to a unit, as in {@code
+   * FLOOR(ts TO DAY)}.
+   */
   private static Expression floorOrCeil(BoundCall call, RoundingMode mode) {
     return call.size() == 2
         ? TimeFunctions.truncate(call, mode == RoundingMode.CEILING)

@@ -7,7 +7,10 @@ import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import java.util.Iterator;
 
-/** LIKE and regular expressions, on RE2/J, whose time for one match is linear in the input. */
+/**
+ * Implements LIKE and the regular expression functions with RE2/J, which takes linear time in the
+ * length of the input for one match.
+ */
 final class RegexFunctions {
   private static final int MAX_PATTERN_LENGTH = 1_000;
   private static final int MAX_EXPANDED_LENGTH = 20_000;

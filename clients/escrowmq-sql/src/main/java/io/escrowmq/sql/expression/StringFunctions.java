@@ -121,7 +121,10 @@ final class StringFunctions {
     return text.codePointCount(0, text.length());
   }
 
-  /** Returns the code points from one index up to another; both may lie outside the string. */
+  /**
+   * Returns the code points from index {@code from}, inclusive, to {@code to}, exclusive, counted
+   * from 0. Both indexes are clamped to the string.
+   */
   static String slice(String text, long from, long to) {
     long start = Math.max(0, from);
     long end = Math.min(length(text), to);

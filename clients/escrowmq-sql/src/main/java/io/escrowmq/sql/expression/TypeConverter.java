@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class TypeConverter {
   private TypeConverter() {}
 
-  /** Throws {@link IllegalArgumentException} if the conversion needs a CAST. */
+  /**
+   * Returns an expression that converts {@code value} to the type {@code to}. Throws {@link
+   * IllegalArgumentException} if the conversion needs an explicit CAST.
+   */
   public static Expression assign(Expression value, RelDataType from, RelDataType to) {
     if (ValueKind.of(from) == ValueKind.NULL || SqlTypeUtil.equalSansNullability(from, to)) {
       return value;
@@ -42,7 +45,10 @@ public final class TypeConverter {
     };
   }
 
-  /** Converts an element of an array or map, which is passed as the only value of a row. */
+  /**
+   * Returns the conversion for the elements of an array or map. The returned expression expects the
+   * element as the only value of a row.
+   */
   private static Expression element(@Nullable RelDataType from, @Nullable RelDataType to) {
     return assign(row -> row.get(0), requireNonNull(from), requireNonNull(to));
   }

@@ -19,8 +19,8 @@ final class AggregateCalls {
   private final int timeIndex;
 
   /**
-   * A function with the indexes of its arguments and filter in an event; the filter is -1 if there
-   * is none.
+   * One aggregate call. {@code arguments} and {@code filter} are the column indexes of its
+   * arguments and of its FILTER condition in an event; {@code filter} is -1 without a FILTER.
    */
   private record Call(AggregateFunction function, List<Integer> arguments, int filter) {
     @Nullable Object value(Row event) {

@@ -10,7 +10,7 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates the constant offsets and bounds of a query. */
+/** Evaluates the operands of a query that must be constants, such as offsets and time bounds. */
 final class ConstantOperands {
 
   /**

@@ -21,8 +21,8 @@ import org.apache.calcite.util.ImmutableBitSet;
  * once per window. This is possible if only projections and filters that do not read the window
  * columns lie between the window function and the aggregate.
  *
- * @param sources for each column of the input, its index in the window function's result, or -1 if
- *     it is computed
+ * @param sources for each column of the aggregate's input, the column's index in the window
+ *     function's result, or -1 if a projection computes the column
  */
 record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer> sources) {
   static Optional<RelNode> inputOf(Aggregate aggregate) {

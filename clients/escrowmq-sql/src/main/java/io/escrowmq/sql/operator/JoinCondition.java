@@ -22,7 +22,10 @@ import org.apache.calcite.util.ImmutableBitSet;
  */
 record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
 
-  /** An equality of two expressions, each over the columns of its own side. */
+  /**
+   * A term {@code left = right}. The column indexes in {@code left} refer to the join's left input,
+   * and those in {@code right} to its right input.
+   */
   record Equality(RexNode left, RexNode right) {
 
     /**
@@ -36,7 +39,10 @@ record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
           : kinds.contains(ValueKind.DECIMAL) ? ValueKind.DECIMAL : kinds.get(0);
     }
 
-    /** Converts the value of either side, so that equal values have equal bytes. */
+    /**
+     * Wraps the expression of either side for use in a join key, so that equal numbers of different
+     * types are encoded as equal bytes.
+     */
     Expression asKey(Expression value) {
       return switch (kind()) {
         case DOUBLE ->
@@ -69,7 +75,10 @@ record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
     return RelOptUtil.InputFinder.bits(expression).nextSetBit(0) >= leftWidth;
   }
 
-  /** Returns the columns of the left side that the condition or the join's parent reads. */
+  /**
+   * Returns the columns of the left side that the condition reads, or that the operator after the
+   * join reads ({@code needed}).
+   */
   ImmutableBitSet leftColumns(ImmutableBitSet needed) {
     return needed.union(RelOptUtil.InputFinder.bits(conjuncts, null)).get(0, leftWidth);
   }

@@ -99,7 +99,8 @@ final class JoinStepBuilder {
               first.outerJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
         };
     // The result needs no grace period. The join's output watermark lags by the time for which the
-    // join stores rows, so the event times of both rows of a pair are still ahead of it.
+    // join stores rows, so neither row's event time is behind that watermark when a pair is
+    // emitted.
     return ResultIsolator.isolate(store, Relation.of(pairs, columns, 0), left, right);
   }
 

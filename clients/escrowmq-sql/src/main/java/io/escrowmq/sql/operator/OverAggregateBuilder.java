@@ -30,8 +30,8 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the step that computes calls over one frame in time order: aggregates, calls of LAG, or a
- * ROW_NUMBER.
+ * Adds the step that computes OVER calls with the same window, processing the rows in time order.
+ * The calls are either aggregates, calls of LAG, or a ROW_NUMBER.
  */
 record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, TranslationContext context) {
 

@@ -33,8 +33,8 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
   }
 
   /**
-   * Returns the column of window_end if the rows are partitioned by their windows, and otherwise
-   * -1.
+   * Returns the column index of window_end if PARTITION BY includes both window_start and
+   * window_end, and otherwise -1.
    */
   int windowEnd() {
     List<Role> roles = window.partitionKeys.stream().map(relation()::roleOf).toList();

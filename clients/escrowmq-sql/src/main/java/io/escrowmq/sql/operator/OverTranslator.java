@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates a SELECT list with OVER, together with a WHERE of the enclosing query that limits a
- * ROW_NUMBER. Each step appends its results to the input's columns.
+ * ROW_NUMBER. OVER calls with the same window share a step, which appends their results to the
+ * input's columns.
  */
 final class OverTranslator implements OperatorTranslator {
 
@@ -66,8 +67,8 @@ final class OverTranslator implements OperatorTranslator {
   }
 
   /**
-   * Calcite plans QUALIFY as a filter on a boolean column. Returns the equivalent WHERE over a
-   * subquery that has the calls as columns.
+   * Calcite plans QUALIFY as a filter on a boolean column. Returns an equivalent plan: a subquery
+   * that computes the OVER calls as columns, followed by a WHERE on those columns.
    */
   private static RelNode asSubquery(Project project, int conditionColumn) {
     List<RexNode> columns =

@@ -27,8 +27,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates MATCH_RECOGNIZE: the rows of each partition pass a {@link PatternMatcher} in
- * event-time order.
+ * Translates MATCH_RECOGNIZE: a {@link PatternMatcher} receives the rows of each PARTITION BY key
+ * in event-time order.
  */
 final class PatternTranslator implements OperatorTranslator {
   @Override

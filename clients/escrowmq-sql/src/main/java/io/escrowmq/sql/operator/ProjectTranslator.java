@@ -78,8 +78,9 @@ final class ProjectTranslator implements OperatorTranslator {
   }
 
   /**
-   * Maps the input's update key to the selected columns. A key column that is not selected becomes
-   * -1; the operator or INSERT that reads the result then refuses the script.
+   * Returns the positions in the SELECT list of the input's {@code Relation.updateKey} columns. A
+   * key column that is not selected becomes -1; the operator or INSERT that reads the result then
+   * refuses the script.
    */
   private static @Nullable List<Integer> updateKey(Relation input, List<Integer> sources) {
     List<Integer> key = input.updateKey();

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The result of a relational operator.
  *
  * @param graceMs how far the rows may be out of order
- * @param window the windows that the window columns describe, if there are any
+ * @param window the kind and size of the windows that window_start and window_end describe; null
+ *     without these columns
  * @param updateKey null if rows are only appended; otherwise, a row replaces the earlier row with
  *     the same values in these columns
  */
@@ -41,7 +42,7 @@ record Relation(
     return new Relation(otherRows, otherColumns, graceMs, window, updateKey);
   }
 
-  /** Returns the first column with a role, or -1. */
+  /** Returns the index of the first column that has the given role, or -1. */
   int indexOf(RelationColumn.Role role) {
     return columns.stream().map(RelationColumn::role).toList().indexOf(role);
   }
@@ -127,7 +128,7 @@ record Relation(
     }
   }
 
-  /** Refuses the script if it reads the value of PROCTIME(). */
+  /** Refuses the script if one of the given columns is PROCTIME(), which has no value to read. */
   void requireValues(Iterable<Integer> indexes, ScriptPosition position) {
     for (int index : indexes) {
       if (columns.get(index).role() == RelationColumn.Role.PROCESSING_TIME) {

@@ -16,7 +16,7 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
   /** The special meaning of a column for event time and windows. An ordinary column is a VALUE. */
   enum Role {
     VALUE,
-    /** The value equals the event time of the row in the streams library. */
+    /** The column's value is the event time that the streams library has for the row. */
     EVENT_TIME,
     /**
      * The event time of one side of an interval join, which can become the event time of the row.
@@ -26,7 +26,10 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
     PROCESSING_TIME,
     WINDOW_START,
     WINDOW_END,
-    /** The last millisecond of a window that has not been aggregated yet. */
+    /**
+     * The column window_time, the last millisecond of the row's window. After a TUMBLE or HOP
+     * aggregate, its role becomes EVENT_TIME.
+     */
     WINDOW_TIME;
 
     /**

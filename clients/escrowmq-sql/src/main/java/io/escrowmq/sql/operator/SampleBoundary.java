@@ -16,8 +16,8 @@ import java.util.Set;
  */
 public final class SampleBoundary {
   /**
-   * The tables whose topic has messages before the sample, until the first sampled row of each has
-   * been read.
+   * The tables whose topic has messages that are older than the sample. A table is removed once its
+   * first sampled row has been read.
    */
   private final Map<TableDefinition, MessageReader> awaitingFirstRow = new HashMap<>();
 
@@ -39,7 +39,10 @@ public final class SampleBoundary {
     }
   }
 
-  /** Receives each message before the trial run processes the message. */
+  /**
+   * Called for each message before the trial run processes it. The event time of a truncated
+   * table's first row bounds the event times of the rows that the sample omits.
+   */
   public void observe(String topic, InputMessage<byte[]> message) {
     awaitingFirstRow
         .entrySet()
@@ -61,8 +64,9 @@ public final class SampleBoundary {
   }
 
   /**
-   * Returns whether a result may lack input from before the sample. That applies to every running
-   * result of a truncated sample, and to a window that starts early enough to contain omitted rows.
+   * Returns whether a result may lack input from before the sample. If the sample is truncated,
+   * that applies to every updating result, such as a GROUP BY without a window, and to a window
+   * that starts early enough to contain omitted rows.
    */
   boolean mayLackInput(Relation result, Row row, long timeMs) {
     WindowSpec window = result.window();

@@ -15,8 +15,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Writes expressions for state signatures. The text is stored with a job's state, so it must not
- * change.
+ * Formats expressions as text for state signatures. The text is stored with a job's state, so it
+ * must not change.
  */
 final class SignatureFormatter {
   private static final int MAX_ORIGIN_LENGTH = 200;

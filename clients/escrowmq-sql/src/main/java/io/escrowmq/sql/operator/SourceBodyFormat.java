@@ -27,8 +27,8 @@ record SourceBodyFormat(MessageReader reader) implements Format<Object>, ReadAhe
   }
 
   /**
-   * Returns the table's row. Computed columns may call Java functions, so only the task runner
-   * evaluates them.
+   * Returns the table's row. Computed columns are evaluated here and not on the read-ahead thread,
+   * because they may call the application's Java functions.
    */
   Row toRow(Object value) {
     return reader.read(value instanceof Row parsed ? parsed : reader.parseBody((byte[]) value));

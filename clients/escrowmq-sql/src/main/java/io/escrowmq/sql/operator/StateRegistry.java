@@ -77,7 +77,9 @@ public final class StateRegistry {
     expiresKeys = true;
   }
 
-  /** Returns whether 'forget-after' applies to any store. */
+  /**
+   * Returns whether the script's {@code 'forget-after'} setting makes the keys of any store expire.
+   */
   public boolean expiresKeys() {
     return expiresKeys;
   }

@@ -60,7 +60,10 @@ record StoredColumns(Relation relation, List<Integer> indexes) {
     return relation.rows().map(this::pack, RowFormat.INSTANCE);
   }
 
-  /** Compiles an expression over the relation for stored rows. */
+  /**
+   * Compiles an expression that refers to the relation's columns, so that it can be evaluated on a
+   * row that has only the stored columns.
+   */
   Expression compile(RexNode expression, TranslationContext context) {
     relation.requireValues(RelOptUtil.InputFinder.bits(expression), ScriptPosition.of(expression));
     return context

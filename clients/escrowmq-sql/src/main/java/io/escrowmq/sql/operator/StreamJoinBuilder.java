@@ -12,7 +12,10 @@ import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.util.ImmutableBitSet;
 
-/** Decides whether a join is an interval join or a window join, and which columns remain times. */
+/**
+ * Decides whether a join is an interval join or a window join, and which columns of the result can
+ * still serve as an event time or window bound.
+ */
 record StreamJoinBuilder(
     Join join, JoinCondition condition, ImmutableBitSet needed, TranslationContext context) {
 

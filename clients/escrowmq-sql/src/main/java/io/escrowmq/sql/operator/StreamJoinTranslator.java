@@ -52,7 +52,9 @@ final class StreamJoinTranslator implements OperatorTranslator {
           join, "semi joins and anti joins are not supported; use JOIN, or LEFT JOIN with IS NULL");
     }
     JoinCondition all = JoinCondition.of(on, join.getLeft());
-    // A row that can neither match nor appear without a match is not stored.
+    // A term that reads only one side is applied as a filter before the join, so that the rows that
+    // fail it are not stored. This is impossible for a side whose unmatched rows an outer join must
+    // emit.
     Predicate<RexNode> filtersLeft = it -> !type.generatesNullsOnRight() && all.readsOnlyLeft(it);
     Predicate<RexNode> filtersRight = it -> !type.generatesNullsOnLeft() && all.readsOnlyRight(it);
     JoinCondition rest = all.where(filtersLeft.or(filtersRight).negate());

@@ -31,12 +31,15 @@ public final class TableSink {
   private final ScriptPosition position;
   private final Relation result;
 
-  /** For each column of the query, its column in the table. */
+  /** For each column of the query, the index of the table column that receives its value. */
   private final List<Integer> targets;
 
   private final Function<Row, Row> toTableRow;
 
-  /** Translates a query whose column names are those of the table. */
+  /**
+   * Translates the INSERT's query. The caller must have renamed the query's columns to the table
+   * columns that they fill.
+   */
   public TableSink(
       TranslationContext context,
       TableDefinition table,

@@ -44,8 +44,8 @@ public final class TableSources {
   private final Map<String, SharedTopic> sharedTopics = new HashMap<>();
 
   /**
-   * The newest message of each key. The messages are stored unparsed, so the table's columns can
-   * change.
+   * The table of a lookup join, with the newest message of each key. The messages are stored
+   * unparsed, so that a changed script may declare other columns; {@code row} parses a message.
    */
   record LookupTable(
       Table<String, InputMessage<byte[]>> table, Function<InputMessage<byte[]>, Row> row) {}
@@ -141,8 +141,8 @@ public final class TableSources {
   }
 
   /**
-   * Returns the changes of a table with a primary key: the key, and the row or null. A deletion has
-   * the time at which it was sent.
+   * Returns the changes of a table with a primary key: the key, and the row or null. The event time
+   * of a deletion is its message's send time.
    */
   Stream<Row> changelog(TableDefinition table) {
     return streams.computeIfAbsent(
@@ -165,7 +165,8 @@ public final class TableSources {
   }
 
   /**
-   * Returns the key for the values of the primary key's columns, or null if one of them is NULL.
+   * Returns the ordering key that a table row with these primary key values has, or null if one of
+   * the values is NULL.
    */
   @Nullable String keyText(TableDefinition table, Row values) {
     return values.asList().contains(null)

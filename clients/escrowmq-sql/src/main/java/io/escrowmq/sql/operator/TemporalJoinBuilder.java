@@ -149,8 +149,8 @@ record TemporalJoinBuilder(
   }
 
   /**
-   * Evaluates the complete ON condition for each pair of a left row and the table row with its key,
-   * which is null if there is none. Returns the joined rows.
+   * Evaluates the complete ON condition for each pair. A pair has a left row and the table row that
+   * was found for it, or null if none was found. Returns the joined rows.
    */
   private Relation results(Relation left, Stream<Row> pairs, long graceMs) {
     List<RelationColumn> columns =

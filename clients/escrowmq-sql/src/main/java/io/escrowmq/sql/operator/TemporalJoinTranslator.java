@@ -19,8 +19,9 @@ import org.apache.calcite.util.ImmutableBitSet;
 final class TemporalJoinTranslator implements OperatorTranslator {
 
   /**
-   * Calcite plans a join whose time is a left column as a correlation, with ON as a filter of the
-   * right side.
+   * Accepts two plan shapes. If AS OF names a column of the left side, Calcite plans a {@code
+   * Correlate} whose right side has the ON condition as a filter; otherwise it plans a {@code
+   * Join}.
    */
   @Override
   public Optional<Relation> translate(

@@ -15,15 +15,18 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range of the right time minus the left time that a join's condition allows. Both bounds are
- * inclusive.
+ * The bounds that an interval join's condition sets on the right row's event time minus the left
+ * row's event time. Both bounds are inclusive.
  */
 record TimeBounds(int leftColumn, int rightColumn, long fromMs, long toMs) {
 
   /** A column of the joined row plus a constant. */
   private record ShiftedColumn(int index, long shiftMs) {}
 
-  /** Returns the bounds of the first pair of event times that has a lower and an upper bound. */
+  /**
+   * Returns the bounds for the first pair of a left and a right event-time column whose difference
+   * the condition limits in both directions.
+   */
   static Optional<TimeBounds> find(
       JoinCondition condition, Relation left, Relation right, ExpressionCompiler expressions) {
     Map<List<Integer>, TimeBounds> byColumns = new LinkedHashMap<>();

@@ -17,14 +17,16 @@ import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rex.RexOver;
 
-/** Adds the step that keeps the first rows of each partition, and appends their rank. */
+/**
+ * Adds the step that keeps the top N rows of each PARTITION BY key, and appends each row's rank.
+ */
 record TopNBuilder(OverPartitions input, TranslationContext context) {
 
   private static final int MAX_RANKS = 100;
 
   /**
-   * Returns the ranked rows. Without windows, the result is updating, and the PARTITION BY values
-   * are appended as columns after the rank.
+   * Returns the ranked rows. Without windows, each result row replaces the earlier row of its rank,
+   * and the PARTITION BY values are appended as columns after the rank.
    */
   Relation build(RexOver call, long limit) {
     if (limit < 1 || limit > MAX_RANKS) {

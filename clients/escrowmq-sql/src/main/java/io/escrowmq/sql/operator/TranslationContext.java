@@ -68,7 +68,10 @@ public final class TranslationContext {
    */
   private String owner = "";
 
-  /** The tables, views and conditions at and below the node that is being translated. */
+  /**
+   * The tables, views and conditions that select the rows of the node being translated. They
+   * distinguish stores with equal signatures; see {@code StateRegistry.signatures}.
+   */
   private List<String> lineage = new ArrayList<>();
 
   public TranslationContext(
@@ -108,7 +111,10 @@ public final class TranslationContext {
     return expressions;
   }
 
-  /** Translates a whole query, and names its stores after a view or output. */
+  /**
+   * Translates a whole query, and derives the names of its stores from {@code name}, which is the
+   * query's view or output table.
+   */
   Relation translateQuery(String name, RelNode root) {
     String outer = owner;
     owner = name;
@@ -164,7 +170,7 @@ public final class TranslationContext {
 
   /**
    * Translates the input of an operation that cannot retract a row, and refuses the script if that
-   * input is updating.
+   * input's rows replace earlier rows, as those of a GROUP BY without a window do.
    */
   Relation appendOnly(RelNode input, ImmutableBitSet needed, String operation) {
     Relation relation = translate(input, needed);
@@ -218,7 +224,8 @@ public final class TranslationContext {
 
   /**
    * Returns the script's {@code 'forget-after'} setting for a store whose keys have no time bound.
-   * Without that setting, a store that has keys is recorded as unbounded.
+   * Without that setting, the store is recorded as unbounded if {@code hasKeys} is true, which
+   * means that the query groups or partitions by a column.
    */
   Optional<Duration> keyLifetime(String store, boolean hasKeys) {
     if (settings.forgetAfter().isPresent()) {

@@ -13,8 +13,8 @@ import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Translates UNION ALL. A column stays the event time, or a window bound, if it is one in all
- * inputs.
+ * Translates UNION ALL. A result column is the event time, or a window bound, only if it has that
+ * role in all inputs.
  */
 final class UnionTranslator implements OperatorTranslator {
   @Override

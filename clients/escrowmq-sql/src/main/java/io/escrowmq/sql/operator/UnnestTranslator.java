@@ -85,7 +85,8 @@ final class UnnestTranslator implements OperatorTranslator {
       return new Expansion(row -> List.of(Row.of()), List.of());
     }
     Expansion input = expansion(node.getInput(0), left, context);
-    // Expressions are evaluated on the input's columns, followed by the left row.
+    // Expressions are evaluated on a row that has this node's input columns, followed by the left
+    // row's columns. Rewrite references to the left row to those indexes.
     RexShuttle appendLeft =
         new RexShuttle() {
           @Override

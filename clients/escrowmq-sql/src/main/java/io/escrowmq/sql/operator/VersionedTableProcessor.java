@@ -15,7 +15,10 @@ final class VersionedTableProcessor implements Processor<String, Row, Row, Row> 
   static final int EVENT = 1;
   static final int VERSION = 2;
 
-  /** Stores a version on arrival, so that it applies to the events of the same millisecond. */
+  /**
+   * Stores a table version as soon as it arrives, before the inputs are sorted by time, so that the
+   * version also applies to the events of its own millisecond.
+   */
   @Override
   public void buffered(String key, Row input, Context<Row, Row> context) {
     if (input.get(EVENT) == null) {

@@ -10,10 +10,10 @@ import java.util.function.BiPredicate;
 import org.apache.calcite.rel.core.JoinRelType;
 
 /**
- * Joins the rows of one key and window when the window closes. An input has a left row or a right
- * row, and a result has both or one of them. The pairs are emitted while the rows of the side with
- * more rows are processed. Each such row has the fewer partners, which helps it to stay within the
- * streams library's limit on the results of one event.
+ * Joins the rows of one key and window when the window closes. Inputs and results are pairs of a
+ * left and a right row; in an input, and in an unmatched result of an outer join, one of the two is
+ * null. Each row of the larger side emits its pairs with the smaller side. That keeps the results
+ * per row low, which matters because the streams library limits the results of one event.
  */
 record WindowJoinProcessor(JoinRelType type, BiPredicate<Row, Row> condition)
     implements Processor<Row, Row, Row, Row> {

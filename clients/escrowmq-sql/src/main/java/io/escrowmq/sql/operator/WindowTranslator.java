@@ -13,8 +13,8 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless an
- * aggregate assigns the windows.
+ * Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless the
+ * following aggregate assigns the windows itself; see {@code DeferredWindows}.
  */
 final class WindowTranslator implements OperatorTranslator {
   @Override

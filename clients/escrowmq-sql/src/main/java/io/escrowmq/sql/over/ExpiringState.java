@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accesses a processor's state together with the timer that implements 'forget-after'.
  *
- * @param lifetime the event time from a key's last row to its expiry, or null if keys are kept
+ * @param lifetime how long after the event time of its last row a key expires, or null if keys are
+ *     kept
  */
 public record ExpiringState(@Nullable Duration lifetime) {
 
@@ -36,8 +37,9 @@ public record ExpiringState(@Nullable Duration lifetime) {
   }
 
   /**
-   * Deletes the state, and the sorted state up to a position. Does nothing if the timer is stale,
-   * which means that its time is not the stored expiry time.
+   * Handles the expiry timer: deletes the key's state, and its sorted state up to {@code
+   * lastPosition}. Does nothing if the timer is stale, which means that its time is not the stored
+   * expiry time.
    */
   void expire(Context<Row, Row> context, long lastPosition) {
     Row stored = context.state();

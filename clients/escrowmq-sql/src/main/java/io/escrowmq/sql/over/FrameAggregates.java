@@ -8,7 +8,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aggregates over one frame. A partial result is a row with the accumulator of each aggregate.
+ * The aggregate functions that share one OVER frame. A partial result is a row with the accumulator
+ * of each aggregate.
  */
 public record FrameAggregates(List<AggregateFunction> functions, List<Expression> arguments) {
 

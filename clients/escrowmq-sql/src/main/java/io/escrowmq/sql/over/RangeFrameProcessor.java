@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.OptionalLong;
 
 /**
- * Appends the aggregates over a range of event time. A row is added to the partial result of its
- * millisecond on arrival, so the frame includes all rows with the same time.
+ * Computes OVER with a RANGE frame, and appends the aggregates to each row. The state has one
+ * partial result per millisecond. A row is added to it on arrival, before any row of that
+ * millisecond is processed, so the frame includes all rows with the same time.
  *
  * @param precedingMs the length of the range, or empty for all earlier rows
  */

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the top N rows of a partition in a given order.
  *
- * @param newestFirst whether a row precedes the equal rows that arrived before it
+ * @param newestFirst whether, among rows that compare as equal, the row that arrived last ranks
+ *     first
  */
 public record Ranking(Comparator<Row> order, int limit, boolean newestFirst) {
 

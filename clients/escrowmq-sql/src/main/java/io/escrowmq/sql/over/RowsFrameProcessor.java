@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.OptionalLong;
 
 /**
- * Appends the aggregates over the preceding rows and the current row. A bounded frame keeps a
- * partial result for each row, by row number; an unbounded frame keeps only the total.
+ * Computes OVER with a ROWS frame: appends to each row the aggregates over that row and the
+ * preceding rows. A bounded frame keeps a partial result for each row, by row number; an unbounded
+ * frame keeps only the total.
  *
  * @param preceding the number of preceding rows, or empty for all
  */

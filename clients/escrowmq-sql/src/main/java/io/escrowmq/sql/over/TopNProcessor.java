@@ -9,8 +9,8 @@ import io.escrowmq.streams.Processor;
 import java.time.Instant;
 
 /**
- * Keeps a partition's first rows by rank, and emits each rank whose row changes: the row, followed
- * by the rank.
+ * Keeps the top N rows of each PARTITION BY key. Whenever a rank gets another row, emits that row
+ * with the rank appended.
  */
 public record TopNProcessor(Ranking ranking, ExpiringState state)
     implements Processor<Row, Row, Row, Row> {

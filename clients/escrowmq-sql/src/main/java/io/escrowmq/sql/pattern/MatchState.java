@@ -18,7 +18,10 @@ final class MatchState {
   /** The rows that PREV can still read, newest first. Each row begins with its event time. */
   final List<Row> recent = new ArrayList<>();
 
-  /** The number of the last row, counted from 1 since the state was last empty. */
+  /**
+   * The sequence number of the key's last processed row. It starts again at 1 after the state has
+   * been empty.
+   */
   long rowNumber;
 
   /**
@@ -41,7 +44,8 @@ final class MatchState {
    * The search for the match that starts at one row.
    *
    * @param deadlineMs the last event time that the match can include
-   * @param partials in order of preference; each is preferred to {@code best}
+   * @param partials the partial matches in order of preference; any that completes replaces {@code
+   *     best}
    * @param best the best complete match so far
    */
   record Attempt(

@@ -30,8 +30,9 @@ public record PatternDefinition(
    */
   public record Skip(SkipKind kind, int variable) {
     /**
-     * Returns the number of the row to resume at, after a row was assigned to a variable; 0 if
-     * there is none yet.
+     * Returns the number of the row at which the next match may start, after row {@code rowNumber}
+     * has matched the variable {@code assigned}; 0 if no rows are to be skipped so far. {@code
+     * previous} is the result for the match's previous row.
      */
     long resumeAt(long previous, int assigned, long rowNumber) {
       return switch (kind) {

@@ -17,10 +17,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the matches in the rows of a partition, which arrive in event-time order and begin with
- * their event time. Emits the key and the terms of each match. Every row starts a new search (an
- * attempt). An attempt advances all its partial matches together, in the SQL standard's order of
- * preference, like the threads of a Pike VM for regular expressions.
+ * Finds the matches in the rows of each PARTITION BY key. The rows arrive in event-time order, and
+ * their first value is the event time. For each match, emits the values of the {@code
+ * PatternTerm}s, followed by the key. Every row starts a new search (an attempt). An attempt
+ * advances all its partial matches together, in the SQL standard's order of preference, like the
+ * threads of a Pike VM for regular expressions.
  */
 public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
   private static final int MAX_PARTIAL_MATCHES = 1_000;
@@ -166,7 +167,10 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     }
   }
 
-  /** Stores the state. A state that is not empty has exactly one timer. */
+  /**
+   * Stores the state, and moves the key's only timer to the deadline of the oldest attempt, or of
+   * the newest recent row if there is no attempt.
+   */
   private void save(MatchState state, long previousTimerMs, Context<Row, Row> context) {
     long timerMs = timerMs(state);
     if (timerMs != NO_TIMER || previousTimerMs != NO_TIMER) {

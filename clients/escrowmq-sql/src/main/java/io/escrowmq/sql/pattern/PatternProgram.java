@@ -65,7 +65,10 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
     return closure(0).stream().anyMatch(it -> variableAt(it) == variable);
   }
 
-  /** Returns whether every match assigns a row other than its first to the variable. */
+  /**
+   * Returns whether, in every possible match, the variable matches at least one row after the
+   * match's first row.
+   */
   public boolean requiresAfterFirstRow(int variable) {
     Set<Integer> reached = new HashSet<>();
     Deque<Integer> taken = new ArrayDeque<>(closure(0));

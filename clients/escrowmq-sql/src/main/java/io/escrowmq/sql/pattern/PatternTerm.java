@@ -6,7 +6,8 @@ import org.apache.calcite.rel.type.RelDataType;
  * A value that DEFINE or MEASURES reads from a match, such as {@code SUM(A.amount)}.
  *
  * @param variable the variable whose rows the term covers, or {@link #ANY_VARIABLE}
- * @param argument the index of the expression that is evaluated for each row
+ * @param argument the index in {@code PatternMatch.Clause.arguments} of the expression that is
+ *     evaluated for each row, such as {@code amount}
  * @param offset the offset of FIRST or LAST
  * @param lag the offset of PREV: the argument comes from that many rows earlier in the partition
  */

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the accumulators of a partial match, one for each term. */
+/** Updates and reads the accumulators of a partial match, one for each {@code PatternTerm}. */
 final class TermEvaluator {
   private final List<PatternTerm> terms;
   private final List<Expression> arguments;
@@ -81,8 +81,8 @@ final class TermEvaluator {
   }
 
   /**
-   * Returns the values of the first {@code count} terms, with the current row being tested against
-   * the given variable.
+   * Returns the values of the first {@code count} terms, for a DEFINE condition or for MEASURES.
+   * {@code variable} is the variable whose condition is being tested on the current row.
    */
   Row values(Row accumulators, int count, int variable, List<Row> recent, long timeMs) {
     @Nullable Object[] values = new Object[count];

@@ -29,8 +29,9 @@ import org.apache.calcite.sql2rel.StandardConvertletTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts each call as it is written. Calcite's own conversions expand functions and evaluate
- * casts of constants.
+ * Converts each parsed call to a {@code RexCall} with the same operator. Calcite's default
+ * conversions are not used for most calls, because they rewrite functions to other expressions and
+ * evaluate casts of constants.
  */
 final class CallConverter implements SqlRexConvertletTable {
   @Override

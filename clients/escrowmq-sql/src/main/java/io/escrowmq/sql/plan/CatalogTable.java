@@ -20,7 +20,10 @@ public final class CatalogTable extends AbstractTable implements TranslatableTab
   private final RelDataType rowType;
   private final Object content;
 
-  /** A view or a WITH query, whose steps all its readers share. */
+  /**
+   * A view or a WITH query. It is translated once, and all queries that read it share the resulting
+   * steps.
+   */
   public record View(String name, RelNode query) {}
 
   /**
@@ -32,7 +35,10 @@ public final class CatalogTable extends AbstractTable implements TranslatableTab
     this.content = content;
   }
 
-  /** Returns the {@link TableDefinition} or {@link View} that a node scans, if it has that type. */
+  /**
+   * Returns the {@link TableDefinition} or {@link View} that a node scans, or empty if the node
+   * does not scan an object of the class {@code type}.
+   */
   public static <T> Optional<T> scannedBy(RelNode node, Class<T> type) {
     return node instanceof TableScan scan
         ? scan.getTable()
@@ -55,7 +61,8 @@ public final class CatalogTable extends AbstractTable implements TranslatableTab
         : LogicalTableScan.create(context.getCluster(), table, List.of());
   }
 
-  // Calcite accepts FOR SYSTEM_TIME only on a TemporalTable, but never reads these two names.
+  // Calcite accepts FOR SYSTEM_TIME only on a TemporalTable, but never uses the field names that
+  // the two methods below return.
   @Override
   public String getSysStartFieldName() {
     return "";

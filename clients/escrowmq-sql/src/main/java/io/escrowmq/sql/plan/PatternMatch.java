@@ -19,10 +19,12 @@ public final class PatternMatch extends SingleRel {
   /**
    * The planned clause.
    *
-   * @param order the event time, and then the columns that order rows of the same time
+   * @param order the ORDER BY columns: the event time, and then the columns that break ties
    * @param arguments the expressions over an input row that the pattern's terms read
-   * @param conditions the condition of each variable, over the terms
-   * @param measures expressions over the terms
+   * @param conditions the DEFINE condition of each variable; its column references are indexes of
+   *     the pattern's terms
+   * @param measures the MEASURES expressions; their column references are indexes of the pattern's
+   *     terms
    */
   public record Clause(
       List<Integer> partitionKey,

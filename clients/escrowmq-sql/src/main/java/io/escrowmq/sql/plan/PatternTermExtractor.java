@@ -25,8 +25,8 @@ import org.apache.calcite.sql.util.SqlShuttle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the column references, navigations and aggregates of DEFINE and MEASURES by {@link
- * PatternTerm}s.
+ * Replaces the column references, navigation calls (FIRST, LAST, PREV) and aggregates of DEFINE and
+ * MEASURES by {@link PatternTerm}s.
  */
 final class PatternTermExtractor extends SqlShuttle {
   /**
@@ -58,7 +58,10 @@ final class PatternTermExtractor extends SqlShuttle {
     return List.copyOf(arguments);
   }
 
-  /** Plans the condition of a variable, or a measure, as an expression over the terms. */
+  /**
+   * Plans a DEFINE condition or a MEASURES expression. The column references in the result are
+   * indexes of the extracted terms.
+   */
   RexNode plan(SqlNode expression, int variable) {
     defined = variable;
     SqlNode overTerms = requireNonNull(expression.accept(this));

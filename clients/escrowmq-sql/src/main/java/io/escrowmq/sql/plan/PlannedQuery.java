@@ -19,7 +19,8 @@ import org.apache.calcite.sql.SqlNode;
  */
 public record PlannedQuery(RelNode root, List<String> names) {
   /**
-   * Returns the column types. Strings have no length, because only declared lengths are enforced.
+   * Returns the column types. Every string type becomes an unlimited STRING, because only the
+   * lengths that a script declares are enforced, not those that Calcite derives.
    */
   public List<RelDataType> types() {
     return root.getRowType().getFieldList().stream()
@@ -28,7 +29,10 @@ public record PlannedQuery(RelNode root, List<String> names) {
         .toList();
   }
 
-  /** Renames the columns, unless the list is empty, and checks that the names are distinct. */
+  /**
+   * Returns the query with the given column names, or with its own if {@code columns} is empty.
+   * Refuses the script if a name occurs twice.
+   */
   public PlannedQuery named(List<String> columns, ScriptPosition position) {
     if (!columns.isEmpty() && columns.size() != names.size()) {
       throw position.refuse(

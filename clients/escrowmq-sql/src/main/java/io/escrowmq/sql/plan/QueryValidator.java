@@ -20,8 +20,8 @@ import org.apache.calcite.sql.validate.implicit.TypeCoercionImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calcite's validator without implicit casts, which would turn strings into numbers and round
- * decimals.
+ * Calcite's validator with implicit casts disabled, because such casts would turn strings into
+ * numbers and round decimals.
  */
 final class QueryValidator extends SqlValidatorImpl {
   QueryValidator(FunctionRegistry functions, CalciteCatalogReader catalog) {

@@ -21,8 +21,8 @@ import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a validated query without simplifying it, and records the line and column of each node
- * in the script.
+ * Converts a validated query to a tree of relational operators without simplifying it, and records
+ * the line and column of each node in the script.
  */
 final class RelConverter extends SqlToRelConverter {
   private static final SqlToRelConverter.Config LITERAL_CONVERSION =
@@ -53,7 +53,8 @@ final class RelConverter extends SqlToRelConverter {
     RelOptCluster cluster =
         RelOptCluster.create(
             new HepPlanner(HepProgram.builder().build()), new RexBuilder(SqlTypes.FACTORY));
-    // The default handlers are compiled with Janino, which is not on the class path.
+    // Use proxy-based metadata handlers, because Calcite compiles its default handlers at run time
+    // with Janino, which is not on the class path.
     cluster.setMetadataQuerySupplier(() ->
         new RelMetadataQuery(
             new ProxyingMetadataHandlerProvider(DefaultRelMetadataProvider.INSTANCE)));

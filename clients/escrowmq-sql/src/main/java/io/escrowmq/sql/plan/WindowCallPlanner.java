@@ -22,8 +22,8 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 
 /**
- * Plans one call of a window table function. Calcite's own functions lack {@code window_time} and
- * Flink's form of SESSION.
+ * Plans one call of a window table function. Calcite's own TUMBLE, HOP and SESSION are not used,
+ * because they lack {@code window_time} and Flink's form of SESSION.
  */
 final class WindowCallPlanner {
   private static final int MAX_OVERLAPPING = 500;

@@ -76,7 +76,10 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
     return Row.of(startMs, endMs, endMs - 1);
   }
 
-  /** Returns the text for state signatures, which must not change. */
+  /**
+   * Describes the windows for state signatures. The text is stored with a job's state, so it must
+   * not change.
+   */
   public String signature() {
     return switch (kind) {
       case TUMBLE, SESSION -> kind + " " + Duration.ofMillis(sizeMs);

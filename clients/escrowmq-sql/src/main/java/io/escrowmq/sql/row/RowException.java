@@ -1,7 +1,8 @@
 package io.escrowmq.sql.row;
 
 /**
- * A row that cannot be read, computed or written. The script's {@code on-error} setting applies.
+ * Thrown for a row that cannot be read, computed or written. The script's {@code on-error} setting
+ * determines how the row is handled.
  */
 public final class RowException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException}.
  *
  * @param zone the zone of times without an offset; null if such times are errors
- * @param epochUnitMs the unit of times that are numbers; 0 if such times are errors
+ * @param epochUnitMs for times that are written as a number since 1970, the milliseconds per unit
+ *     (1 or 1,000); 0 if such times are errors
  */
 public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
   /** Accepts only times with an offset. */

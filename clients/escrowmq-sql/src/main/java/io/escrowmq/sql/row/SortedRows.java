@@ -6,8 +6,8 @@ import io.escrowmq.streams.Context;
 public final class SortedRows {
 
   /**
-   * The maximum number of rows that one call deletes, which is below the library's limit for an
-   * event.
+   * The maximum number of rows that one call of {@code deleteUpTo} deletes. It is below the streams
+   * library's limit of 1,900 changed rows per event.
    */
   public static final int MAX_DELETIONS = 1_000;
 

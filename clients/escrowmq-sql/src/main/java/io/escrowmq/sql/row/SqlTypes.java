@@ -59,7 +59,10 @@ public final class SqlTypes {
     return FACTORY.createStructType(types, names);
   }
 
-  /** Returns the type of a ROW column, whose fields can be read without the table's name. */
+  /**
+   * Returns the type of a ROW column, whose fields a query can read as {@code column.field},
+   * without the table's name in front.
+   */
   public static RelDataType nestedRow(List<String> names, List<RelDataType> types) {
     return nullable(FACTORY.createStructType(StructKind.PEEK_FIELDS_NO_EXPAND, types, names));
   }

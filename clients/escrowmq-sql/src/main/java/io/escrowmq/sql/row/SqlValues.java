@@ -14,7 +14,10 @@ public final class SqlValues {
 
   private SqlValues() {}
 
-  /** Compares two values of the same kind, which is not nested. Strings compare by code point. */
+  /**
+   * Compares two values of the same {@code ValueKind}, which must not be ARRAY, MAP or ROW. Strings
+   * compare by code point.
+   */
   @SuppressWarnings("unchecked")
   public static int compare(Object left, Object right) {
     return left instanceof String text
@@ -111,7 +114,7 @@ public final class SqlValues {
     return text;
   }
 
-  /** Returns the beginning of a value, for an error message. */
+  /** Returns a value in single quotes for an error message, truncated to 60 characters. */
   public static String quote(Object value) {
     String text = value.toString();
     return "'"

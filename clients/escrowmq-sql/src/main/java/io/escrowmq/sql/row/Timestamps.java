@@ -57,7 +57,10 @@ public final class Timestamps {
     }
   }
 
-  /** Returns the number in a group, padded on the right with zeros to the given width. */
+  /**
+   * Parses the decimal digits of a regex group, padded on the right with zeros to {@code width}
+   * digits, so that the fraction .5 gives 500. Returns 0 if the group is absent.
+   */
   private static int digits(String text, Matcher parts, int group, int width) {
     int value = 0;
     int start = parts.start(group);
@@ -90,7 +93,10 @@ public final class Timestamps {
     return checked(time.toInstant().toEpochMilli());
   }
 
-  /** Converts a number of units since 1970, which may have a fraction. */
+  /**
+   * Converts a time since 1970 in units of {@code unitMs} milliseconds, which may have a fraction,
+   * to milliseconds. Rounds down.
+   */
   public static long ofEpoch(BigDecimal units, long unitMs) {
     BigDecimal millis = units.multiply(BigDecimal.valueOf(unitMs));
     long nearest = (Long) SqlValues.rounded(millis, SqlTypes.BIGINT);

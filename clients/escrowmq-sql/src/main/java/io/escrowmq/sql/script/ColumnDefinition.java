@@ -14,17 +14,17 @@ public record ColumnDefinition(
   public record Body() implements Source {}
 
   /**
-   * An attribute of the message.
+   * A METADATA column, which holds an attribute of the message such as its tag.
    *
-   * @param virtual whether an INSERT leaves the column out
+   * @param virtual whether the column is read-only, so that an INSERT does not write it
    */
   public record Metadata(String key, boolean virtual) implements Source {
     public static final String PROPERTY_PREFIX = "property.";
   }
 
   /**
-   * An expression as parsed. The planner replaces it by {@link Computed}, and sets the column's
-   * type.
+   * The expression of a computed column, not yet validated. The planner replaces it by {@link
+   * Computed}, and sets the column's type.
    */
   public record Unresolved(SqlNode expression) implements Source {}
 

@@ -48,7 +48,8 @@ public final class IntervalLiterals {
 
   private static long unsignedMillis(SqlIntervalLiteral.IntervalValue value, SqlNode node) {
     try {
-      // The parts are the sign inside the quotes, days, hours, minutes, seconds and milliseconds.
+      // The array has the sign that is written inside the quotes (1 or -1), and then the days,
+      // hours, minutes, seconds and milliseconds.
       int[] parts =
           value
               .getIntervalQualifier()

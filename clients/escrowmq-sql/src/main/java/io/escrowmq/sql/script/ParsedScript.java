@@ -3,8 +3,8 @@ package io.escrowmq.sql.script;
 import java.util.List;
 
 /**
- * A script's settings, and its other statements in order. Planning modifies the queries, so plan
- * them only once.
+ * A script's settings, and its other statements in order. Planning modifies the parsed queries in
+ * place, so a {@code ParsedScript} must be planned only once.
  */
 public record ParsedScript(ScriptSettings settings, List<ScriptStatement> statements) {
   public List<TableDefinition> tables() {

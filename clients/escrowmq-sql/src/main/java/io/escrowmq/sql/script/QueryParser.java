@@ -103,7 +103,10 @@ public final class QueryParser {
     }
   }
 
-  /** Puts each token at its line and column, so that Calcite reports positions in the script. */
+  /**
+   * Rebuilds a query's text with each token at its original line and column, so that the positions
+   * that Calcite reports are positions in the whole script.
+   */
   private static String layOut(List<ScriptToken> tokens) {
     StringBuilder text = new StringBuilder();
     int line = 1;

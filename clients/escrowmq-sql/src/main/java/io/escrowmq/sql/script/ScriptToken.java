@@ -27,7 +27,7 @@ record ScriptToken(Kind kind, String text, ScriptPosition position) {
     return text.substring(1, text.length() - 1).replace(quote + quote, quote);
   }
 
-  /** Returns the change of the nesting depth: 1, 0 or -1. */
+  /** Returns 1 for an opening parenthesis or bracket, -1 for a closing one, and otherwise 0. */
   int nesting() {
     return switch (text) {
       case "(", "[" -> 1;

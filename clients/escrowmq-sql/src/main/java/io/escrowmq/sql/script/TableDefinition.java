@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param primaryKey the indexes of the key's columns; empty if there is no key
  * @param timeColumn the index of the WATERMARK column, or -1
- * @param graceMs the interval of the WATERMARK
+ * @param graceMs the interval that the WATERMARK clause subtracts from its column
  */
 public record TableDefinition(
     String name,
@@ -63,8 +63,9 @@ public record TableDefinition(
   }
 
   /**
-   * Returns the columns that form the ordering key of written messages; -1 stands for an unknown
-   * name.
+   * Returns the indexes of the columns that form the ordering key of written messages: those in the
+   * option {@code 'ordering-key'}, or else the primary key. An index is -1 if the option names an
+   * unknown column.
    */
   public List<Integer> orderingKey() {
     String option = options.get("ordering-key");

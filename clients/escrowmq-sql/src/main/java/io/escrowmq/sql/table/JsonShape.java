@@ -100,7 +100,10 @@ public final class JsonShape {
     return truncated;
   }
 
-  /** Returns the longest time by which a timestamp was behind an earlier one. */
+  /**
+   * Returns how far the sampled timestamps are out of order: the most by which one is older than a
+   * timestamp that precedes it in the sample.
+   */
   long disorderMs() {
     return disorderMs;
   }
@@ -177,7 +180,10 @@ public final class JsonShape {
         && !kinds.stream().allMatch(it -> it == ValueKind.STRING || it.isTime());
   }
 
-  /** Returns a type that reads all values. STRING reads any JSON value as text. */
+  /**
+   * Returns an SQL type that fits all sampled values. Values of mixed kinds get STRING, which reads
+   * any JSON value as text.
+   */
   String type() {
     ValueKind kind = kinds.size() == 1 ? kinds.iterator().next() : ValueKind.STRING;
     return switch (kind) {

@@ -63,7 +63,9 @@ public final class MessageReader {
     return tags.isEmpty() || tags.get().matches(message.message().tag());
   }
 
-  /** Returns the columns of the body. Thread-safe. */
+  /**
+   * Parses a message body into the values of the columns that are stored in the body. Thread-safe.
+   */
   public Row parseBody(byte[] bytes) {
     try {
       return body.read(bytes);
@@ -141,8 +143,8 @@ public final class MessageReader {
   }
 
   /**
-   * Reads a message of a table with a PRIMARY KEY as its key, followed by its row or by null for a
-   * deletion.
+   * Reads a message of a table that has a PRIMARY KEY. Returns a row of two fields: the message's
+   * key, and the table's row, which is null for a deletion.
    */
   public Row readChange(InputMessage<byte[]> input) {
     StreamMessage<byte[]> message = input.message();

@@ -18,7 +18,10 @@ public final class TableInference {
 
   private TableInference() {}
 
-  /** Returns the statement for message bodies in the order of their arrival. */
+  /**
+   * Returns a CREATE TABLE statement that fits the bodies. They must be in arrival order, because
+   * the watermark's delay is derived from how far their timestamps are out of order.
+   */
   public static String createTable(String topic, List<byte[]> bodies, boolean hasTags) {
     TableInference table = new TableInference();
     List<byte[]> present = bodies.stream().filter(it -> it.length > 0).toList();

@@ -25,7 +25,8 @@ public record EventTimeSource(
   }
 
   /**
-   * Returns the event-time source of results that may lag a step's watermark by the given delay.
+   * Returns the event-time source of a step's results, whose event times may be up to {@code
+   * delayMs} behind the step's watermark.
    */
   public static EventTimeSource behind(String step, long delayMs) {
     return new EventTimeSource(

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The state of one key and the output of one event have size limits, but any number of left rows
  * may refer to one foreign key. The rows of a foreign key are therefore spread over a tree whose
- * nodes are separate state keys. A node keeps the first rows that reach it, and passes the others
- * to one of its children. The root's key is the foreign key, and the root also stores the right
- * row.
+ * nodes are separate state keys. A node stores up to {@code MAX_INNER_ROWS} rows, and passes each
+ * further row to a child, chosen by the hash of the row's key. Nodes of the last level have no
+ * limit. The root's key is the foreign key, and the root also stores the right row.
  *
  * @param level 0 for the roots
  * @param childStep the step of the next level; empty for the last level
@@ -38,7 +38,10 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
   private static final int CHILD_SLOTS = 2;
   private static final byte[] NOTHING = {};
 
-  /** The kinds of requests. Their ordinals are stored in queues. */
+  /**
+   * The kinds of requests. Their ordinals are stored in repartition queues, so their order must not
+   * change.
+   */
   public enum Kind {
     ADD,
     UPDATE,
@@ -98,7 +101,7 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
     }
   }
 
-  /** Applies a request to the node of the current key. */
+  /** Applies a request to the tree node that is stored under the context's key. */
   public void apply(Request request, ProcessingContext context) {
     KeySlots node = new KeySlots(store, context);
     if (request.kind() == Kind.RIGHT_CHANGED) {

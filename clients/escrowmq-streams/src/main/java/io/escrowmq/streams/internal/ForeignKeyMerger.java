@@ -12,10 +12,11 @@ import java.util.TreeMap;
 /**
  * Merges the responses of a {@link ForeignKeyIndex} for each left row.
  *
- * <p>When a row's foreign key changes, its old and its new node respond in either order. Only the
- * responses of one node keep their order. The merger therefore forwards a pair only when every move
- * is complete and at most one node has the row. It calls no function of the application, so a
- * skipped event cannot leave a move incomplete.
+ * <p>When a row's foreign key changes, the row moves to another node of the index. The responses of
+ * the old and the new node arrive in either order; only responses from the same node keep their
+ * order. The merger therefore forwards the pair of left and right row only when both nodes of every
+ * move have responded and at most one node has the row. The merger calls no function of the
+ * application, so a skipped event cannot leave a move incomplete.
  *
  * @param resultStep receives a {@link RowPair}, which is empty if the left row was deleted
  */
@@ -41,7 +42,10 @@ public record ForeignKeyMerger(StateStore store, String resultStep) {
     }
   }
 
-  /** Applies a response to the current left row. */
+  /**
+   * Records an index node's response for the left row of the context's key, and forwards the pair
+   * of left and right row unless the row is still moving between nodes.
+   */
   public void apply(Response response, ProcessingContext context) {
     KeySlots row = new KeySlots(store, context);
     // Maps each index node that currently holds this left row to the node's pair of left and right

@@ -5,8 +5,9 @@ import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
 
 /**
- * Tracks the event time at which each key of a table expires. The expiry time is stored as the
- * {@link StateSlot} of an empty value, which makes it the key's timer.
+ * Tracks the event time at which each key of a table expires. The store has one empty value per
+ * key. The first number of that value's {@link StateSlot} is the expiry time, at which the key's
+ * timer fires.
  *
  * @param lifetimeMs the time from a key's latest event to its expiry
  */
@@ -22,7 +23,10 @@ public record KeyExpiry(StateStore store, long lifetimeMs) {
     return KeySlots.due(context.state(store), 0, 0);
   }
 
-  /** Extends the life of the current key. An event that is out of order does not shorten it. */
+  /**
+   * Sets the current key's expiry to the event time plus the lifetime, unless the key already
+   * expires later.
+   */
   public void renew(ProcessingContext context) {
     long dueMs = context.timeMs() + lifetimeMs;
     long beforeMs = dueMs(context);

@@ -21,7 +21,10 @@ public record KeySlots(StateStore store, KeyState state, ProcessingContext conte
     context.put(store, state, slot, value);
   }
 
-  /** Stores the current event in a group, after the other events of the same millisecond. */
+  /**
+   * Stores a value in a new slot of the group. The slot's numbers are the current event time and a
+   * counter, so that values of the same millisecond keep their order.
+   */
   public StateSlot append(int group, byte[] value) {
     long timeMs = context.timeMs();
     StateSlot last = state.floor(StateSlot.after(group, timeMs));

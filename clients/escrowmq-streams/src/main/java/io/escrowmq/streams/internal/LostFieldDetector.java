@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once if the first events of a step lose a field in their format, as a field without a
- * getter does in JSON. Thread-safe.
+ * Warns once if encoding and decoding one of a step's first events loses the value of a field, as
+ * JSON does with a field that has no getter. Thread-safe.
  */
 public final class LostFieldDetector {
   private static final Logger log = LoggerFactory.getLogger(LostFieldDetector.class);
@@ -24,7 +24,10 @@ public final class LostFieldDetector {
     this.step = step;
   }
 
-  /** Compares an event with the copy that its format returns, if the event is among the first. */
+  /**
+   * Compares an event with its encoded and decoded {@code copy}. Checks only the first {@code
+   * CHECKED_EVENTS} events.
+   */
   public void check(Object event, Supplier<?> copy) {
     if (remaining.get() > 0 && remaining.getAndDecrement() > 0) {
       lostField(event, copy.get())

@@ -82,9 +82,9 @@ public final class MemoryBroker implements StreamRequests {
 
     /**
      * Returns the next message's number within its millisecond. Fetch responses include this
-     * number, so that an instance knows that it has all earlier messages of the millisecond. The
-     * time alone would not show that, because a test's clock can stay in one millisecond
-     * indefinitely.
+     * number, which tells an instance that the response covers the millisecond's messages with
+     * lower numbers. Otherwise the instance would wait for the millisecond to end, and a test's
+     * clock may never advance.
      */
     private int nextSequence() {
       return millis() > storedMs ? 0 : sequence + 1;
@@ -215,7 +215,7 @@ public final class MemoryBroker implements StreamRequests {
     assignment.leave(member);
   }
 
-  /** Fences the next commit, as if its task had moved in the meantime. */
+  /** Rejects the next commit as fenced, as if another instance had taken over its tasks. */
   public void refuseNextCommit() {
     refusesCommit = true;
   }

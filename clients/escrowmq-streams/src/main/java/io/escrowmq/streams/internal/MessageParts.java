@@ -18,7 +18,10 @@ import java.util.TreeMap;
 public record MessageParts(String orderingKey, String properties, byte[] body) {
   private static final int VERSION = 1;
 
-  /** Returns the input message of a source task, without the properties that servers use. */
+  /**
+   * Returns the input message that is being processed, with the given body. Drops the properties
+   * that servers reserve, except for the tag and the keys.
+   */
   public static MessageParts ofInput(byte[] body, ProcessingContext context) {
     Map<String, String> all = new TreeMap<>(PropertyCodec.all(context.message().properties()));
     all.keySet()
@@ -59,7 +62,7 @@ public record MessageParts(String orderingKey, String properties, byte[] body) {
     return all;
   }
 
-  /** Sends the message. Without an ordering key of its own, it gets the key of the event. */
+  /** Sends the message. If {@code orderingKey} is empty, the key of the current event is used. */
   public void send(String topic, ProcessingContext context) {
     context.send(
         topic,

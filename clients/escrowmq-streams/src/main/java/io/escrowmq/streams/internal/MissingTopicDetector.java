@@ -23,8 +23,8 @@ public final class MissingTopicDetector {
   }
 
   /**
-   * Checks the topics that have not been seen yet, and returns each missing topic only once. May
-   * block.
+   * Returns the topics that do not exist and that no earlier call has returned. A topic that has
+   * been found once is not checked again. May block.
    */
   public List<String> findNewlyMissing() {
     unseen.removeIf(exists);

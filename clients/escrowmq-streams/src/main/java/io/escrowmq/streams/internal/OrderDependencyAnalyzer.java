@@ -7,12 +7,13 @@ import java.util.regex.Pattern;
 
 /**
  * Decides whether a topology needs its events in arrival order. Every step needs that order unless
- * it is listed here, so a new operator is correct by default.
+ * {@code COMMUTATIVE} or a store hint exempts the step, so a new operator is correct by default.
  */
 public final class OrderDependencyAnalyzer {
   /**
-   * Appended to the plan description of an ordered topology. The text changes the plan's version,
-   * so older instances, which do not keep the order, release their tasks.
+   * Appended to the plan description of a topology that needs arrival order. The text changes the
+   * plan's version, so that instances of older library releases, which do not keep that order, give
+   * up their tasks.
    */
   public static final String DESCRIPTION = "  Each key receives its events in arrival order.\n";
 

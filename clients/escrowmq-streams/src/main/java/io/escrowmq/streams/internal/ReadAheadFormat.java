@@ -1,6 +1,9 @@
 package io.escrowmq.streams.internal;
 
-/** A format of an input topic whose backlog another thread may decode in advance. */
+/**
+ * A format that lets another thread decode an input topic's fetched messages before their task
+ * processes them.
+ */
 public interface ReadAheadFormat<V> {
 
   /**

@@ -22,7 +22,7 @@ public record RemoteBroker(Wire wire, String name) implements StreamRequests {
    */
   private static final long COMMIT_TIMEOUT_MS = 10_000;
 
-  /** Returns one instance for each broker name that a name server knows. Blocks. */
+  /** Returns a {@code RemoteBroker} for each broker name that a name server knows. Blocks. */
   public static List<StreamRequests> all(Wire wire) {
     return wire.brokers(ProtocolCodes.TRANSACTION_TOPIC).stream()
         .<StreamRequests>map(name -> new RemoteBroker(wire, name))

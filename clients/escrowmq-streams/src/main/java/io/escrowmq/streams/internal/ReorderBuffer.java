@@ -42,7 +42,10 @@ public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
         KeySlots.due(state, EVENTS, graceMs + 1), KeySlots.due(state, TIMERS, graceMs + 1));
   }
 
-  /** Returns the slot of the next event or timer. */
+  /**
+   * Returns the slot of the earliest buffered event or timer. Within a millisecond, events precede
+   * the timer, and are sorted by {@code ties} or else by arrival.
+   */
   public StateSlot next(KeyState state) {
     StateSlot first = nextByArrival(state);
     if (ties == null

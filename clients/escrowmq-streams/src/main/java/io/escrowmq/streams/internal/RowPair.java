@@ -4,7 +4,10 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import java.util.Optional;
 
-/** Two serialized rows, each of which may be missing: the sides of a join, or of a change. */
+/**
+ * Two serialized rows, each of which may be missing: for example, the left and right row of a join,
+ * or the old and new value of a change.
+ */
 public record RowPair(Optional<byte[]> first, Optional<byte[]> second) {
   public static final RowPair EMPTY = new RowPair(Optional.empty(), Optional.empty());
 

@@ -103,15 +103,20 @@ public final class StateCompatibilityChecker {
     sourceTables.put(store, tables);
   }
 
-  /** Records a join of streams whose store is named after its inputs. */
+  /**
+   * Records a stream-stream join whose store name was generated from its inputs, so that {@code
+   * adopt} can detect an accidental change of that name.
+   */
   public void unnamedJoin(String store) {
     unnamedJoins.add(store);
   }
 
   /**
-   * Prepares the steps to continue with the stored state.
+   * Checks the topology against the steps that brokers have stored. A store whose grace period has
+   * changed gets its stored signature back, and its listener is called.
    *
-   * @throws StreamRejectedException if a step would silently lack state
+   * @throws StreamRejectedException if a new store would lack the existing rows of a table, or a
+   *     renamed join would lose its buffered events
    */
   public void adopt(Open.StoredSteps stored) {
     Map<String, Plan.Step> known = byName(stored);
@@ -161,11 +166,14 @@ public final class StateCompatibilityChecker {
     }
   }
 
-  /** Rejects a query of a store that the application does not have, or interprets differently. */
+  /**
+   * Rejects a query of a store that the running application does not have, or has with another
+   * state signature than the reader's topology.
+   */
   public void requireReadable(String store, Open.StoredSteps stored) {
     Plan.Step found =
         stored.current().stream().filter(it -> it.name().equals(store)).findFirst().orElse(null);
-    // A broker of the first release does not report its steps.
+    // A broker of the first release reports no steps, so an empty list skips the check.
     if (!stored.current().isEmpty() && (found == null || !isCompatible(found))) {
       throw new StreamRejectedException(
           "application %s runs a topology in which %s is %s"

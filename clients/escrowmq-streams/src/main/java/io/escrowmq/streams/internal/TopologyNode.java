@@ -24,7 +24,10 @@ public record TopologyNode(int number, String label, List<TopologyNode> predeces
     return number;
   }
 
-  /** Returns one line per step, with the steps that it follows. */
+  /**
+   * Returns one line per step. A line lists the step's predecessors, unless the only predecessor is
+   * on the line above.
+   */
   public static String text(String application, List<TopologyNode> nodes) {
     StringBuilder text = new StringBuilder(application).append('\n');
     for (TopologyNode node : nodes) {

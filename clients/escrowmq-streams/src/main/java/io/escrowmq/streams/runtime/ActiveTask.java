@@ -233,7 +233,10 @@ final class ActiveTask {
     current.watermarks[watermark] = Math.max(current.watermarks[watermark], timeMs);
   }
 
-  /** Advances the watermarks of a store and its inputs, so that the store's timers become due. */
+  /**
+   * Advances the watermarks of a store and of its input steps to the values in {@code
+   * watermarksMs}. The store's timers up to its new watermark become due.
+   */
   void advance(StepGraph.Timers timers, long[] watermarksMs) {
     storePartition(timers.step().store()).dueUntilMs = watermarksMs[timers.watermark()];
     advance(timers.watermark(), watermarksMs[timers.watermark()]);
@@ -251,8 +254,9 @@ final class ActiveTask {
    * @param atArrivalMs the store's watermark at the event's arrival
    */
   long closedMs(int watermark, long atArrivalMs) {
-    // If the task's previous owner ran the first release, it may have fired some timers of the
-    // millisecond after the stored watermark. For an event that arrived at a lower watermark, that
+    // A previous owner of the task that ran this library's first release may have fired some timers
+    // of the millisecond after the stored watermark. For an event that arrived below that
+    // watermark, that
     // millisecond therefore counts as closed too.
     long initialMs = initialWatermarks[watermark];
     return Math.max(
@@ -344,8 +348,9 @@ final class ActiveTask {
   }
 
   /**
-   * Returns the earliest event time of the results that the timers may produce, or {@link #NO_TIME}
-   * if it is unknown.
+   * Returns the earliest event time that a result of the partition's pending timers may have:
+   * {@code StateStore.NEVER} if there are no such timers, or {@link #NO_TIME} if the time is
+   * unknown.
    */
   private long pendingResultsMs() {
     long lowestMs = StateStore.NEVER;

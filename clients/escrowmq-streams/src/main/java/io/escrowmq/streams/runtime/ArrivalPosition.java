@@ -36,7 +36,7 @@ record ArrivalPosition(long stamp, long sender) {
 
   /**
    * Maps the stamp of a preloaded table's message into the first day of 1970, so that the message
-   * precedes all events. The mapping preserves the order of stamps.
+   * precedes all stream events. The mapping preserves the order of stamps.
    */
   static long preloaded(long stamp) {
     return stamp == NONE ? NONE : stamp >> SEQUENCE_BITS;

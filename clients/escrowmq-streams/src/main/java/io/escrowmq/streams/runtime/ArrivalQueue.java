@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Many tasks write to the step's repartition queues, so arrival order differs from offset order,
  * and a single committed offset cannot say which events have been processed. The task's row
  * therefore stores two more things: the sort key of the last processed event and, for each queue,
- * the offset after the highest processed offset. An event has been processed if it does not sort
- * after that key and its offset is below that offset. Not thread-safe.
+ * the offset after the highest processed offset. An event has been processed if its sort key is at
+ * most the stored key and its offset is below its queue's stored offset. Not thread-safe.
  */
 final class ArrivalQueue {
   private final String step;
@@ -109,7 +109,7 @@ final class ArrivalQueue {
 
   /**
    * Adds the state that a restart needs: the sort key of the last event taken, and for each queue
-   * the end of the offsets taken.
+   * the offset after the highest offset taken.
    */
   void save(Map<String, Long> positions) {
     if (!last.equals(SortKey.FIRST)) {

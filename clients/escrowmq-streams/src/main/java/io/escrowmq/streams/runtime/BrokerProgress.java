@@ -31,7 +31,7 @@ final class BrokerProgress {
 
   /**
    * Reads the progress from a fetch response. {@code own} contains this task runner's tasks if the
-   * response is from their broker.
+   * response is from the runner's own broker, and is empty otherwise.
    */
   BrokerProgress(
       ReadEvents.Answer answer, Set<TaskName> own, TaskRunner.RunnerContext runnerContext) {
@@ -111,8 +111,8 @@ final class BrokerProgress {
   }
 
   /**
-   * Converts a stamp to its arrival time in milliseconds, capped by the current time. No watermark
-   * at that stamp exceeds the result.
+   * Converts a stamp to its arrival time in milliseconds, capped by the current time. The result is
+   * an upper bound on the watermarks of events that arrived with that stamp.
    */
   long timeOf(long stamp) {
     return Math.min(ArrivalPosition.toMs(stamp), trustedNowMs);
@@ -145,8 +145,8 @@ final class BrokerProgress {
    * @param untilMs the arrival time up to which the pause is known to last
    */
   long idleFromMs(String topic, long activeMs, boolean drained, long untilMs) {
-    // If another stream application writes the topic, a pause that further events follow never
-    // counts as idle. The pause may have been an outage of that application.
+    // In a topic that another stream application writes, a pause between two events never counts as
+    // idle, because the pause may have been an outage of that application.
     if (!drained && !writers.isEmpty() && writers.containsKey(topic)) {
       return Long.MAX_VALUE;
     }
@@ -187,8 +187,9 @@ final class BrokerProgress {
 
   /**
    * Returns the event time up to which all partitions on the broker have fired the timers of a
-   * store. Partitions report this time only if task runners may compute different watermarks; if no
-   * report is needed, the result is {@link Long#MAX_VALUE}.
+   * store. Partitions report this time only if task runners may compute different watermarks. A
+   * partition without a report counts as {@link Long#MAX_VALUE}, or as {@code NO_TIME} if another
+   * application writes an input topic.
    */
   long firedMs(String store) {
     return ofPartitions(firedName(store), writers.isEmpty() ? Long.MAX_VALUE : ActiveTask.NO_TIME)
@@ -225,7 +226,7 @@ final class BrokerProgress {
   /**
    * The progress of a task that reads a topic.
    *
-   * @param activeMs the arrival time of its last event
+   * @param activeMs the arrival time of the task's last event
    * @param frontier a lower bound on the stamps of the events that it has not processed
    * @param drained whether it has processed its whole queue
    * @param history supplies the queue's watermark history, which exists only if a step depends on

@@ -223,7 +223,10 @@ final class CommitBatch {
     currentEventOutputs.clear();
   }
 
-  /** Marks the task as changed, so that it is included in the commit. */
+  /**
+   * Marks the task as changed, so that it is included in the commit. Throws {@code RerunException}
+   * if the batch no longer fits into one commit.
+   */
   void changed(ActiveTask task) {
     changedTasks += task.current.changed ? 0 : 1;
     task.current.changed = true;
@@ -341,7 +344,10 @@ final class CommitBatch {
       return count > first && end == 0;
     }
 
-    /** Ends the slice before the last result. Returns false if that result is the only one. */
+    /**
+     * Ends the slice before the last result. Returns false, and keeps the result, if it is the
+     * slice's only result.
+     */
     boolean cutBeforeLast() {
       end = count - first > 1 ? count - 1 : 0;
       return end > 0;

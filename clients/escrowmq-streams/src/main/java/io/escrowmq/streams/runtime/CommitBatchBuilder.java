@@ -129,8 +129,8 @@ final class CommitBatchBuilder {
    * Builds the next commit, or returns empty if there is no work. The in-memory state already
    * reflects the commit.
    *
-   * @param newest the latest watermarks from the task runner's own broker
-   * @param refill adds newly fetched events to the inputs, and returns the latest watermarks from
+   * @param newest the tasks' progress in the newest fetch response of the task runner's own broker
+   * @param refill adds newly fetched events to the inputs, and returns the newest progress from
    *     that broker
    */
   Optional<Commit> next(
@@ -219,7 +219,10 @@ final class CommitBatchBuilder {
             && partitionMerger.hasAllTables(home));
   }
 
-  /** Runs some events through all steps. Returns the number of events and timers taken. */
+  /**
+   * Runs one round of the batch: up to {@code BatchSizer.events()} events pass through all steps.
+   * Returns the number of events and timers taken.
+   */
   private int round(CommitBatch commitBatch, BrokerProgress home) {
     // Due timers take priority because they delete state, which would grow without bound if they
     // fell behind the events.

@@ -65,7 +65,9 @@ final class CommitPipeline {
     }
   }
 
-  /** Called when a batch has ended, with or without a commit. */
+  /**
+   * Called when a batch has ended. If no commit is pending, the batch counts as committed at once.
+   */
   void onBatchEnded(long batchNumber) {
     committedBatch = pending.isEmpty() ? batchNumber : committedBatch;
   }
@@ -81,8 +83,8 @@ final class CommitPipeline {
   }
 
   /**
-   * Handles the response if it has arrived. Returns false if the tasks were lost, and rethrows a
-   * failure of the commit.
+   * Handles the response to the commit in flight if it has arrived. Returns false if the commit was
+   * fenced because the runner has lost a task, and rethrows a failure of the commit.
    */
   boolean pollResponse() {
     return verdict == null || !verdict.isDone() || awaitFirst();
@@ -104,8 +106,8 @@ final class CommitPipeline {
   }
 
   /**
-   * Waits until at most {@code left} commits are unconfirmed. Returns false if the tasks were lost,
-   * and rethrows the failure of a commit.
+   * Waits until at most {@code left} commits are unconfirmed. Returns false if a commit was fenced
+   * because the runner has lost a task, and rethrows the failure of a commit.
    */
   boolean awaitAllBut(int left) {
     boolean kept = true;

@@ -36,7 +36,8 @@ final class CommitRows {
 
   /**
    * Returns the changes that store a key as separate rows: one for each of its values, and one for
-   * its timer. Used when the key leaves the {@link StateChangelog}, so it has no rows yet.
+   * its timer. Used when a key is moved out of the {@link StateChangelog}; such a key has no rows
+   * yet, so all changes are insertions.
    */
   static List<Commit.Change> rowsOf(StorePartition part, KeyState state) {
     List<Commit.Change> rows = new ArrayList<>();

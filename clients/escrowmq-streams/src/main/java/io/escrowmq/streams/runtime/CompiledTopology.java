@@ -89,8 +89,8 @@ public record CompiledTopology(
    * An input of a step's watermark: the watermark of a topic or an earlier step that sends events
    * to the step.
    *
-   * @param topic the topic whose tasks have the watermark; empty for the partitions
-   * @param watermark the watermark's name in those tasks
+   * @param topic the input topic that sends the events; empty if an earlier step sends them
+   * @param watermark {@code TaskRow.SOURCE} for a topic, or else the name of the earlier step
    * @param delayMs the maximum time by which results may lag that watermark
    */
   public record Upstream(String topic, String watermark, long delayMs) {}
@@ -109,7 +109,8 @@ public record CompiledTopology(
    * @param upstream the watermarks of all topics and steps that send to it
    * @param timed whether a later step, such as a window, depends on this step's watermark
    * @param table the topic if the events are the messages of a table, otherwise empty
-   * @param tables the table steps whose stores it only reads
+   * @param tables the steps of the input tables with which this step joins; it only reads their
+   *     stores
    */
   public record Repartition(
       String name,
@@ -143,8 +144,9 @@ public record CompiledTopology(
    * @param otherStores further stores that the actions may access for the key
    * @param shiftMs how much later than their due time the timers fire. Due times are stored, so a
    *     store whose grace period has changed keeps them, and shifts its watermark instead
-   * @param bufferedEvent returns the event of the first input that the earliest due action
-   *     processes, if there is one, for a dead letter
+   * @param bufferedEvent returns the buffered event that the earliest due action processes, if
+   *     there is one. If the action fails, the event becomes a dead letter of the first step in
+   *     {@code inputs}
    */
   public record TimerStep(
       StateStore store,

@@ -30,9 +30,9 @@ final class EventFetcher {
   private static final int WAIT_WHILE_FULL_MS = 50;
 
   /**
-   * How old the broker's frontier (the store time before which a response includes all messages)
-   * may be while no event is waiting for it. A cached frontier is accepted then, because a fresh
-   * one costs the broker a round trip to its storage engine.
+   * The maximum age of the broker's frontier (the store time before which a response includes all
+   * messages) while no event waits for that frontier. A fresh frontier would cost the broker a
+   * round trip to its storage engine.
    */
   private static final int IDLE_FRONTIER_AGE_MS = 1_000;
 

@@ -48,9 +48,9 @@ final class InputQueue {
   private long skippedTo;
 
   /**
-   * An end offset that includes all events that this task runner, or a former owner of its tasks,
-   * has written to this repartition queue. Once the position has reached it, new events can be
-   * passed in memory without overtaking them.
+   * An offset beyond all events that this task runner, or a former owner of its tasks, has written
+   * to this repartition queue. Once the position has reached this offset, new events can be passed
+   * in memory without overtaking those events.
    */
   private long ownEnd = UNKNOWN;
 
@@ -137,8 +137,8 @@ final class InputQueue {
   }
 
   /**
-   * Whether the input has events that a batch can take or has taken, so that the buffer will soon
-   * have room.
+   * Whether the queue has buffered events that a batch can process or is processing, so that the
+   * buffer will soon have room.
    */
   boolean isBusy() {
     return (available() > 0 || taken > 0) && !source.activeTask().isParked();
@@ -155,9 +155,9 @@ final class InputQueue {
   }
 
   /**
-   * Returns the newest fetch response whose end offset for this queue has been fetched. The
-   * senders' progress in a response applies only after all events that they had written by then are
-   * buffered.
+   * Returns the newest fetch response up to whose end offset this queue has been fetched. A
+   * response reports the progress of the tasks that write to the queue, and that progress may be
+   * used only once all events that those tasks had written are buffered.
    */
   @Nullable BrokerProgress fetchedResponse() {
     return bounds.fetched.at(events.end(), bounds.newest, bounds.end);

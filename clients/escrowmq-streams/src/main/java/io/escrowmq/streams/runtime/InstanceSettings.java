@@ -54,7 +54,8 @@ public record InstanceSettings(
    *
    * @param idleAfter how long a queue must be idle before it stops holding back watermarks
    * @param followsClock whether watermarks follow the broker's clock while all queues are idle
-   * @param perTopic whether a topic's newest event time counts instead of that of its slowest queue
+   * @param perTopic whether a topic's watermark is the newest event time in any of its queues,
+   *     instead of the watermark of its slowest queue
    * @param startMs the store time from which new streams are read, or {@link Open.Definition#NOW};
    *     empty for their oldest message
    */

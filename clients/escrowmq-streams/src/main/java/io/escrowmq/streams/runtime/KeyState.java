@@ -38,9 +38,9 @@ public final class KeyState {
   private final boolean hasSlots;
 
   /**
-   * The key's state as one array. In a store with one value per key, this is that value. Otherwise
-   * it holds all values in the format of {@link PackedSlots}, and is null while {@link #slots} is
-   * used.
+   * The key's only value, if the store has one value per key. In a store with slots, the array
+   * holds all of the key's values in the format of {@link PackedSlots}, and is null while {@link
+   * #slots} is used.
    */
   private byte @Nullable [] bytes;
 
@@ -50,7 +50,10 @@ public final class KeyState {
   private int packedLength;
   private int sizeBytes;
 
-  /** Prevents the compiler from eliminating reads whose only purpose is to warm the CPU cache. */
+  /**
+   * Receives the results of the prefetch methods, so that the JIT compiler cannot eliminate their
+   * reads, whose only purpose is to warm the CPU cache.
+   */
   @SuppressWarnings("UnusedVariable")
   private int prefetchSink;
 
@@ -129,7 +132,7 @@ public final class KeyState {
     prefetchSink = bytes == null || bytes.length == 0 ? 0 : bytes[bytes.length - 1];
   }
 
-  /** Prefetches the current batch's change record for this key. */
+  /** Loads {@code changedKey} into the CPU cache. */
   void prefetchChanges() {
     prefetchSink += changedKey == null ? 0 : changedKey.prefetch();
   }

@@ -58,14 +58,20 @@ final class OutputBuffer {
   /** Identifies a table row in an output topic. */
   record OutputRow(String topic, StateStore table, StateKey stateKey, Object window) {}
 
-  /** Either a complete message, or the newest value of a table row. */
+  /**
+   * A buffered output: either a complete message, or the newest value of a table row, whose message
+   * is built when the batch ends.
+   */
   static final class Entry {
     private final Commit.@Nullable Output whole;
     private final @Nullable OutputRow row;
     private long timeMs;
     private byte[] body;
 
-    /** The change record of the row's key, if the batch has changed that key. */
+    /**
+     * The batch's record of changes to the row's key, or null if there is none. The record refers
+     * to the row's buffered entry, which saves a map lookup.
+     */
     private StateChanges.@Nullable ChangedKey key;
 
     private Entry(
@@ -235,7 +241,8 @@ final class OutputBuffer {
   }
 
   /**
-   * Returns the row's existing entry. If there is none, registers the given entry and returns null.
+   * Returns the entry that this batch has already buffered for the table row. If there is none,
+   * registers the given entry and returns null.
    */
   private @Nullable Entry earlier(OutputRow row, Entry entry) {
     StateChanges.ChangedKey key = entry.key;

@@ -75,9 +75,9 @@ record PartitionEventProcessor(
   }
 
   /**
-   * Prefetches the events' state into the CPU cache. On its own, each event would stall on about
-   * ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams}
-   * this saves a third of the time that partitions take.
+   * Prefetches the events' state into the CPU cache. Without prefetching, each event would wait for
+   * about ten cache misses in turn; in these short loops the CPU overlaps the misses of different
+   * events. In {@code ./mq bench streams} this saves a third of the time that partitions take.
    */
   private static void prefetch(StateStore store, List<PartitionEvent> events) {
     @Nullable KeyState[] states = new KeyState[events.size()];
@@ -171,7 +171,8 @@ record PartitionEventProcessor(
                   event.origin().task(), event.origin().number(), event.route(step), body, cause));
     } catch (RuntimeException unwritable) {
       // The event cannot be encoded for a dead letter. Rerun the batch through the repartition
-      // queue, so that the encoding fails in the task that produced the event.
+      // queue, which needs the same encoding. The task that produced the event then fails, and
+      // handles the failure.
       throw new CommitBatch.RerunException(step.name());
     }
   }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionMerger {
   /**
    * The maximum number of timers that one round fires while events that were passed in memory are
-   * waiting for the results of those timers. It exceeds the usual limit, because the batch must be
-   * rerun if such events remain.
+   * waiting for the results of those timers. It exceeds a round's normal timer limit, because
+   * events cannot stay in memory after the round: if any still wait, the batch must be rerun.
    */
   private static final int MAX_AWAITED_TIMERS = 4 * BatchSizer.MAX_EVENTS;
 
@@ -68,7 +68,10 @@ final class PartitionMerger {
     return ready.size();
   }
 
-  /** Fires due timers while events pass through the repartition queues. Returns their number. */
+  /**
+   * Fires due timers in a batch whose events go through the repartition queues instead of memory.
+   * Returns the number of timers fired.
+   */
   int runQueuedTimers(PartitionEventProcessor processor, int maxTimers) {
     if (graph.timers.isEmpty()) {
       return 0;
@@ -82,8 +85,8 @@ final class PartitionMerger {
   }
 
   /**
-   * Processes all events that were passed in memory, including those that they cause, and fires due
-   * timers. Returns the number of timers fired.
+   * Processes all events that were passed in memory, including the further events that this
+   * processing repartitions, and fires due timers. Returns the number of timers fired.
    */
   int runInMemory(PartitionEventProcessor processor, int maxTimers) {
     if (topology.commutative()) {
@@ -135,7 +138,10 @@ final class PartitionMerger {
     }
   }
 
-  /** Returns a step for which an event waits, or -1 if there is none. */
+  /**
+   * Returns the index of a step that has an unprocessed event in any partition, or -1 if there is
+   * none.
+   */
   private int waitingStep(List<ActiveTask> partitions) {
     for (ActiveTask task : partitions) {
       for (int step = 0; step < graph.steps.size(); step++) {
@@ -217,7 +223,7 @@ final class PartitionMerger {
         for (int step : timers.users()) {
           long progress = Math.min(frontiers[step], task.arrivals.get(step).nextStamp());
           // At equal stamps, these timers fire before the events of a step that comes later in the
-          // topology, so such a step does not hold them back.
+          // topology. Such a step therefore lets them advance one stamp further.
           stamp = progress >= stamp ? stamp : progress + (step < timers.stepsBefore() ? 0 : 1);
         }
         task.advance(timers, timeline.at(stamp));

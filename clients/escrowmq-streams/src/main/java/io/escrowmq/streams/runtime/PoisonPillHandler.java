@@ -34,7 +34,8 @@ final class PoisonPillHandler {
    * allow it.
    *
    * @param letter builds the dead letter from the cause; returns empty if the event cannot have one
-   * @param bodyBytes the size of the dead letter's body, if it is a copy of a stored message
+   * @param bodyBytes the size of the input message's body if the broker copies that body into the
+   *     dead letter, or else 0
    * @return false if the task must be parked
    */
   boolean skipOrDeadLetter(
@@ -64,7 +65,10 @@ final class PoisonPillHandler {
     return true;
   }
 
-  /** Counts the results that the last event or timer has skipped or dead-lettered. */
+  /**
+   * Counts the failed results of the last event or timer, which {@code isolateFailures} has skipped
+   * or turned into dead letters.
+   */
   void countFailedResults(
       CommitBatch commitBatch, ActiveTask task, RepartitionedEvent.Origin origin) {
     for (CommitBatch.Failure failure : commitBatch.outputBuffer.drainFailures()) {

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current event or timer, and the operations that steps can perform for it. No operation takes
- * effect until all steps have returned. Not thread-safe.
+ * The current event or timer, and the operations that steps can perform for it. The operations are
+ * undone if any step throws. Not thread-safe.
  */
 public final class ProcessingContext {
   /** Times must be within about 30,000 years of 1970, so that sums of times cannot overflow. */
@@ -25,7 +25,10 @@ public final class ProcessingContext {
   /** The most recently accessed state. */
   private @Nullable KeyState state;
 
-  /** The input message. Null in a partition. */
+  /**
+   * The input message. Null if the task is a partition, which processes repartitioned events and
+   * timers.
+   */
   private ReadEvents.@Nullable Event message;
 
   private long timeMs;
@@ -89,8 +92,8 @@ public final class ProcessingContext {
   }
 
   /**
-   * Forwards a result to stateless steps. If they fail and the policy allows it, only that result
-   * is skipped or becomes a dead letter.
+   * Forwards a result to stateless steps. If they fail and the poison policy is not {@code PARK},
+   * only that result is skipped or becomes a dead letter, and the current event continues.
    */
   public <V> void isolate(
       String name, V value, Function<V, byte[]> encoder, CompiledTopology.Sink<V> next) {
@@ -143,7 +146,7 @@ public final class ProcessingContext {
 
   /**
    * Returns the input message. Only for a task that reads a topic. The message has properties only
-   * if its source uses them.
+   * if {@code CompiledTopology.Source.usesProperties} is true for the topic.
    */
   public ReadEvents.Event message() {
     return requireNonNull(message);
@@ -154,7 +157,10 @@ public final class ProcessingContext {
     return message != null ? message.storedMs() : ArrivalPosition.toMs(arrival.stamp());
   }
 
-  /** Returns the current key. Only for a partition. */
+  /**
+   * Returns the key of the current event or timer. Must not be called before the event has been
+   * repartitioned.
+   */
   public StateKey key() {
     return requireNonNull(key);
   }
@@ -185,12 +191,15 @@ public final class ProcessingContext {
     return task.closedMs(index, requireNonNull(timeline).at(arrival.stamp())[index]);
   }
 
-  /** Counts the event as late. {@code drops} is false if the event goes to a topic instead. */
+  /**
+   * Counts the event as late. {@code drops} is true if the event is dropped, and false if it is
+   * sent to a topic for late events.
+   */
   public void late(boolean drops) {
     lateness = drops || lateness == Lateness.DROPPED ? Lateness.DROPPED : Lateness.REDIRECTED;
   }
 
-  /** Sends a result. */
+  /** Sends a result to a topic, with the event's key as the ordering key. */
   public void send(String topic, byte[] body) {
     send(topic, null, "", body);
   }
@@ -226,7 +235,8 @@ public final class ProcessingContext {
   /**
    * Sends a table row, replacing any earlier value of the row in this batch.
    *
-   * @param window its string form is appended to the key
+   * @param window the row's window, or an empty string for none; its {@code toString()} is appended
+   *     to the ordering key
    */
   public void sendLatest(String topic, StateStore table, Object window, byte[] body) {
     if (key().text().isEmpty() && key().bytes().length > 0) {
@@ -260,13 +270,14 @@ public final class ProcessingContext {
     return step;
   }
 
-  /** Called when all steps have returned. */
+  /** Updates the task's watermark and its count of late events, after all steps have succeeded. */
   void done() {
     if (message != null) {
       task.current.sentResults = commitBatch.slice.sentResults();
     }
     if (sourceTimeMs != ActiveTask.NO_TIME && task.current.sentResults == 0) {
-      // An event with a future timestamp must not close the windows of all other events.
+      // Cap the watermark at the event's arrival time, so that an event with a future timestamp
+      // does not close the windows of all other events.
       long arrivedMs = Math.min(arrivedMs(), commitBatch.nowMs);
       task.advance(0, Math.min(sourceTimeMs, arrivedMs));
       if (task.current.history != null) {

@@ -49,8 +49,8 @@ final class ProgressMonitor {
   }
 
   /**
-   * Looks for a stall, unless the last check is recent. {@code responses} has the newest response
-   * of each broker.
+   * Looks for dropped late events and a stalled watermark, at most once per {@code
+   * CHECK_INTERVAL_MS}. {@code responses} has the newest response of each broker.
    */
   void check(
       Collection<ActiveTask> tasks,
@@ -158,9 +158,9 @@ final class ProgressMonitor {
   }
 
   /**
-   * Returns the event time at which a queue keeps the steps' watermarks. This is normally the
-   * queue's own watermark. It is later if the steps' watermarks advanced while the queue was idle,
-   * because watermarks never move back.
+   * Returns the event time beyond which an input queue does not let the watermarks of its steps
+   * advance. This is the queue's own watermark, or the steps' watermark if that has advanced
+   * further while the queue was idle.
    */
   private long heldAtMs(SourceProgress source) {
     Map<String, Long> reachedMs = source.history().get().checkpoint().watermarksMs();

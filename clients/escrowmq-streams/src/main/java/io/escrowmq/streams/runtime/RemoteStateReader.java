@@ -10,14 +10,15 @@ import java.util.List;
 /**
  * Reads an application's state from a broker. Thread-safe; blocks.
  *
- * @param owned the partitions as their owner last committed them; empty for a read-only query
+ * @param owned the partitions that the caller owns, as of its last commit. The broker fences the
+ *     read if one has been taken over. Empty for a read-only query
  */
 record RemoteStateReader(
     StreamRequests broker, String application, String id, List<Take.Held> owned) {
 
   /**
-   * Signals that another instance has taken over a partition, so its rows may not match the cached
-   * state.
+   * Signals that another instance has taken over a partition, so the partition's rows may not match
+   * the cached state.
    */
   static final class FencedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses how an event reaches its partition. The event is passed in memory if this task runner
- * owns the partition and none of its earlier events are still in the queue; otherwise it goes
- * through the queue. Not thread-safe.
+ * owns the partition and none of the runner's earlier events are still in the partition's
+ * repartition queue; otherwise it goes through the queue. Not thread-safe.
  */
 final class RepartitionRouter {
   /**

@@ -56,8 +56,8 @@ record RepartitionedEvent(
   }
 
   /**
-   * Encodes the event as the body of a message in the step's queue. The message itself carries the
-   * event time.
+   * Encodes the event as the body of a message in the step's queue. The event time is not in the
+   * body; it becomes the message's send time.
    */
   byte[] body(CompiledTopology.Repartition step, boolean stamped) {
     byte[] encoded = bytes(step);

@@ -49,7 +49,8 @@ record SourceEventProcessor(
       ArrivalPosition arrival) {
     ActiveTask task = inputQueue.source.activeTask();
     String topic = task.name().topic();
-    // Cap the arrival time, because a message may have been stored while the clock was ahead.
+    // Cap the arrival time, because the message may have been stored while the broker's clock was
+    // too far ahead.
     long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);
     CommitBatch.Failure failure =
         commitBatch.attempt(
@@ -112,7 +113,10 @@ record SourceEventProcessor(
     };
   }
 
-  /** Routes a resent dead letter of a partition back to its step. */
+  /**
+   * Sends a resent dead letter back to the repartition or {@code isolateFailures} step in which it
+   * failed. {@code route} has the form {@code step:timeMs:base64Key}.
+   */
   private void routeResent(String route, byte[] body, ProcessingContext context) {
     String[] parts = route.split(":", -1);
     if (parts.length != 3) {

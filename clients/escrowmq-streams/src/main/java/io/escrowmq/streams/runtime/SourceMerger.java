@@ -52,7 +52,8 @@ final class SourceMerger {
   }
 
   /**
-   * Takes about {@code maxEvents} events, and returns their number.
+   * Processes up to {@code maxEvents} input messages, or more if the last stamp must be completed,
+   * and returns their number.
    *
    * @param paused whether reading is paused, so that the repartition queues can drain
    * @param limit the highest stamp (arrival time) that may be processed
@@ -155,7 +156,7 @@ final class SourceMerger {
   /**
    * Applies back pressure to a task runner's input topics when too many of its repartitioned events
    * are unprocessed. It applies only to topologies that depend on the order of events: their
-   * partitions sort the waiting events on the heap, so this limit bounds their memory. Not
+   * partitions sort the waiting events on the heap, so the throttle bounds that memory. Not
    * thread-safe.
    */
   static final class SourceThrottle {

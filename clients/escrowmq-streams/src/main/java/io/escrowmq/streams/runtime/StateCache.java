@@ -45,7 +45,7 @@ final class StateCache {
     }
   }
 
-  /** Returns the size of the loaded state. */
+  /** Loads the keys in {@code toLoad} from the broker, and returns their approximate heap size. */
   private long loadRequested(boolean mayRerun) {
     List<KeyToLoad> all = List.copyOf(toLoad);
     toLoad.clear();
@@ -100,7 +100,10 @@ final class StateCache {
         parts.map(it -> it.task).distinct().map(ActiveTask::heldAsCommitted).toList());
   }
 
-  /** Called when a batch is rolled back. */
+  /**
+   * Forgets the keys that were requested but not loaded. Called when a batch is rolled back or the
+   * runner's tasks have changed.
+   */
   void clearRequests() {
     toLoad.clear();
   }
@@ -123,7 +126,10 @@ final class StateCache {
     }
   }
 
-  /** Evicts keys if the limit is exceeded. Called between two batches. */
+  /**
+   * Evicts keys if the cached state exceeds the task runner's memory limit. Called between two
+   * batches.
+   */
   void shrink(AssignedTasks assigned, long committedBatch) {
     long usedBytes = 0;
     List<StateChangelog> changelogs = assigned.changelogs();

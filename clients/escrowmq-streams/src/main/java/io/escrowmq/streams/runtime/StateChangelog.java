@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateChangelog {
   /**
-   * The upper bound on a changelog's size limit. It is small because a new owner of the partition
-   * must read the whole changelog.
+   * The largest size limit that {@code limitTo} gives a changelog. The value is small because a new
+   * owner of the partition must read the whole changelog.
    */
   static final int MAX_BYTES = 256 << 10;
 
@@ -119,7 +119,10 @@ final class StateChangelog {
     return sizeBytes < 2 * limitBytes && segments.size() < 2 * MAX_SEGMENTS;
   }
 
-  /** Whether the oldest segment is obsolete or exceeds a limit. */
+  /**
+   * Whether the oldest segment should be deleted: it has no key's latest record, or the changelog
+   * has too many bytes or segments.
+   */
   private boolean needsTruncation() {
     return !segments.isEmpty()
         && (segments.element().liveKeys == 0
@@ -183,9 +186,9 @@ final class StateChangelog {
   }
 
   /**
-   * Deletes obsolete or excess segments while the commit has room, and writes the keys that still
-   * live in them as separate rows. Segments are deleted oldest first, so that a key's tombstone is
-   * never deleted before the key's older records.
+   * Deletes obsolete or excess segments while the commit has room, and moves each key whose latest
+   * record is in such a segment to separate rows. Segments are deleted oldest first, so that a
+   * key's tombstone is never deleted before the key's older records.
    */
   void truncate(CommitRows rows) {
     if (segments.size() > MAX_SEGMENTS && sizeBytes <= limitBytes / 2) {

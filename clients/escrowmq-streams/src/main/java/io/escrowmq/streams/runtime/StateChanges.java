@@ -67,7 +67,10 @@ final class StateChanges {
       this.wasEmpty = state.isEmpty();
     }
 
-    /** Saves the value before the batch. Returns false if the batch has changed the slot before. */
+    /**
+     * Saves the value that a slot had before the batch. Returns false, and saves nothing, if the
+     * batch has already changed the slot.
+     */
     private boolean save(StateSlot slot, byte @Nullable [] before) {
       if (first == null) {
         first = slot;

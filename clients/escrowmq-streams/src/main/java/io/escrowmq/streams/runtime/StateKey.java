@@ -40,7 +40,10 @@ public final class StateKey implements Comparable<StateKey> {
     this.secondWord = wordAt(bytes, Long.BYTES);
   }
 
-  /** Reads eight bytes, big-endian and padded with zeros. */
+  /**
+   * Reads the eight bytes at index {@code from} as a big-endian number. Bytes beyond the array's
+   * end count as zero.
+   */
   private static long wordAt(byte[] bytes, int from) {
     long word = 0;
     for (int i = from; i < from + Long.BYTES; i++) {
@@ -67,8 +70,8 @@ public final class StateKey implements Comparable<StateKey> {
   }
 
   /**
-   * Returns the key as a message's ordering key, or an empty string if it is not text that a
-   * property can carry.
+   * Returns the key as a message's ordering key, or an empty string if the key is not valid UTF-8
+   * or contains a control character.
    */
   public String text() {
     String known = text;

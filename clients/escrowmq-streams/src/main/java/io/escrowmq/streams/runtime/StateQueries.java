@@ -31,9 +31,9 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
   private static final int MIN_PAGE_ROWS = 16;
 
   /**
-   * Looks an application up without changing it.
+   * Asks the brokers where an application's state is stored, without registering a topology.
    *
-   * @param check receives the stored steps, and may reject them
+   * @param check receives the steps of the application's stored topology, and throws to reject them
    */
   public static StateQueries discover(
       String application, List<StreamRequests> candidates, Consumer<Open.StoredSteps> check) {

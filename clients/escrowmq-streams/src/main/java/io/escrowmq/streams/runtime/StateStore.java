@@ -69,7 +69,10 @@ public final class StateStore {
     return due != null;
   }
 
-  /** Returns the order in which the rows of keys are stored. */
+  /**
+   * Returns the order of keys in the store's rows: by their bytes, or in a store with slots, by
+   * length and then by bytes.
+   */
   public Comparator<StateKey> keyOrder() {
     return hasSlots()
         ? Comparator.<StateKey>comparingInt(it -> it.bytes().length).thenComparing(it -> it)

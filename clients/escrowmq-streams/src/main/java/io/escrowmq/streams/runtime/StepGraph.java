@@ -21,7 +21,10 @@ final class StepGraph {
   final List<CompiledTopology.Repartition> steps;
   final List<Timers> timers = new ArrayList<>();
 
-  /** For each step, the steps that change state that it uses, or use state that it changes. */
+  /**
+   * For each step, the indexes of the other steps with which it shares a store, unless both only
+   * read the store. The events of such steps must be processed in one common order.
+   */
   final int[][] conflicts;
 
   /** For each step, the steps that send to it. */
@@ -41,7 +44,8 @@ final class StepGraph {
    * @param stepsBefore the number of repartition steps that precede this step; at equal arrival
    *     times, their events are processed before these timers
    * @param watermark the index of the store's watermark in a task
-   * @param users the repartition steps that use a store of the timers' {@linkplain #groupOf group}
+   * @param users the indexes of the repartition steps that use a store of this timer step's
+   *     {@linkplain #groupOf group}
    */
   @SuppressWarnings("ArrayRecordComponent")
   record Timers(
@@ -148,17 +152,20 @@ final class StepGraph {
     return named == null || !named.hasResults() ? List.of() : List.of(named);
   }
 
-  /** Returns the given timers and all timers that share state with them, in topology order. */
+  /**
+   * Returns the given timer step and all timer steps that share a store with it, directly or
+   * indirectly, in topology order.
+   */
   List<Timers> groupOf(Timers own) {
     return groups.get(own.index());
   }
 
-  /** Returns the timers that share state with a step. */
+  /** Returns the timer steps that share state with a repartition step. */
   List<Timers> timersOf(int step) {
     return timersOfStep.get(step);
   }
 
-  /** Returns the timers whose results go to a step. */
+  /** Returns the timer steps whose results are sent to a repartition step. */
   List<Timers> sendingTimers(int step) {
     return sendingTimers.get(step);
   }

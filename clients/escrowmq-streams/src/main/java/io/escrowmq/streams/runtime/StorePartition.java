@@ -170,7 +170,8 @@ final class StorePartition {
   /** Evicts keys that have not been used recently, provided that their changes are committed. */
   void shrinkTo(long targetBytes, long committedBatch) {
     evictUnused(targetBytes, committedBatch);
-    // The first pass gave recently used keys a second chance.
+    // The first pass spared recently used keys and cleared their flag. Evict those too if the cache
+    // is still too large.
     evictUnused(targetBytes, committedBatch);
   }
 

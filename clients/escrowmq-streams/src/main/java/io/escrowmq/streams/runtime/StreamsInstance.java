@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance of a stream application. It has no threads; its owner drives the task runners.
- * Thread-safe.
+ * One instance of a stream application. It has no threads; the caller runs each task runner by
+ * calling {@code Worker.step}. Thread-safe.
  */
 public final class StreamsInstance {
   /**
@@ -79,7 +79,10 @@ public final class StreamsInstance {
       return taskRunner.runnerContext().home();
     }
 
-    /** Does the work that is possible now. Returns false if the caller should wait. May block. */
+    /**
+     * Runs one iteration of the task runner. Returns false if there was no work, so the caller
+     * should call {@code await}. May block.
+     */
     public boolean step() {
       wakeups.drainPermits();
       busySinceMs = taskRunner.runnerContext().steadyMs().getAsLong();
@@ -101,8 +104,9 @@ public final class StreamsInstance {
     }
 
     /**
-     * Renews the lease. Safe to call from any thread; does not block. A failure surfaces in the
-     * task runner's other requests.
+     * Renews this instance's lease on its tasks at the broker, unless the task runner hangs. Safe
+     * to call from any thread; does not block. A failure surfaces in the task runner's other
+     * requests.
      */
     public void renewLease() {
       if (!hangs()) {
@@ -231,8 +235,8 @@ public final class StreamsInstance {
 
   /**
    * Returns the application's layout (its id, and the brokers that own its partitions), and creates
-   * the layout at the first start. If several instances start at once, the proposal that the
-   * alphabetically first broker stores first is used.
+   * the layout at the first start. If several instances start at once, each proposes a layout to
+   * the broker whose name sorts first, and all use the first proposal that this broker stores.
    */
   private Layout negotiateLayout(Map<String, ContactedBroker> contacted) {
     if (contacted.isEmpty()) {

@@ -171,8 +171,8 @@ final class TaskRunner {
   }
 
   /**
-   * Does the work that is possible now. Returns false if the runner must wait for a response or for
-   * time to pass. May block.
+   * Handles the responses that have arrived, processes one batch if possible, and sends the next
+   * requests. Returns false if the runner must wait for a response or for time to pass. May block.
    */
   boolean step() {
     if (runnerContext.steadyMs().getAsLong() < pausedUntilMs) {
@@ -191,8 +191,8 @@ final class TaskRunner {
       onFenced();
       return true;
     } catch (RuntimeException e) {
-      // The top of the runner's call stack. After any failure, the broker still has all committed
-      // state.
+      // Every other failure ends here. The broker has all committed state, so discard the local
+      // state and take the tasks again after a pause.
       discardState();
       pausedUntilMs =
           runnerContext.steadyMs().getAsLong()
@@ -285,7 +285,8 @@ final class TaskRunner {
     for (EventFetcher eventFetcher : fetchers.values()) {
       if (!eventFetcher.collect(waitForBacklog && eventFetcher == home())) {
         reportError(eventFetcher.lastError(), null);
-        // The broker may have restarted, or another topology may have been started.
+        // Request the tasks again: the broker may have restarted, or another topology may have been
+        // started.
         revision = OptionalLong.empty();
       }
     }

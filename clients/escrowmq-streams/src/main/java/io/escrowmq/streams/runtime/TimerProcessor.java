@@ -15,7 +15,7 @@ record TimerProcessor(
     StateCache stateCache,
     List<ActiveTask> partitions) {
 
-  /** Requests the state that the timers of a key access. */
+  /** Marks a key for loading in every store that the group's timer steps access. */
   void request(ActiveTask task, List<StepGraph.Timers> group, StateKey key) {
     for (int i = 0; i < group.size(); i++) {
       CompiledTopology.TimerStep step = group.get(i).step();
@@ -84,7 +84,7 @@ record TimerProcessor(
   /**
    * Fires at most {@code maxTimers} due timers of a store, and returns the number fired.
    *
-   * @param group these timers, and those that share state with them
+   * @param group the timer step {@code timers}, and all timer steps that share state with it
    */
   int run(StepGraph.Timers timers, List<StepGraph.Timers> group, int maxTimers) {
     loadDueKeys(timers, group, maxTimers);

@@ -41,7 +41,8 @@ final class WatermarkHistory {
    * The watermarks of all steps at one stamp. A checkpoint replaces the earlier points of all
    * queues, once all partitions have processed the events and timers before its stamp.
    *
-   * @param firstArrivalMs the arrival time of the first event, or {@link ActiveTask#NO_TIME}
+   * @param firstArrivalMs the arrival time of the application's first event, or {@link
+   *     ActiveTask#NO_TIME}
    * @param watermarksMs the watermarks at the stamp, by step
    */
   record Checkpoint(long stamp, long firstArrivalMs, Map<String, Long> watermarksMs) {
@@ -65,7 +66,8 @@ final class WatermarkHistory {
     long newestMs = progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME);
     if (newestMs > history.watermarkBeforeMs(history.size)) {
       if (history.watermarkBeforeMs(history.size) == ActiveTask.NO_TIME) {
-        // The earlier events are unknown, so the queue must not count as idle before the last one.
+        // The times of the earlier events are unknown, so treat the queue as active up to its last
+        // event.
         history.baseActiveMs = progress.activeMs();
       }
       history.add(ArrivalPosition.stampOf(progress.activeMs()), newestMs);

@@ -45,9 +45,11 @@ final class WatermarkTimeline {
    * range, the steps' watermarks depend only on the arrival time.
    *
    * @param floorsMs the watermarks before the range
-   * @param limitsMs the limit that the input queues set for each step, or {@link Long#MAX_VALUE} if
-   *     the step has none. A step with a limit is also limited by the arrival time
-   * @param maxArrivalMs the latest arrival time that is trusted
+   * @param limitsMs for each step, the upper bound that the input queues set on its watermark, or
+   *     {@link Long#MAX_VALUE} if the step has none. A step with a limit is also limited by the
+   *     arrival time
+   * @param maxArrivalMs the cap on arrival times, which guards against a broker clock that is too
+   *     far ahead
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record Segment(long start, long[] floorsMs, long[] limitsMs, long maxArrivalMs) {}
@@ -76,7 +78,10 @@ final class WatermarkTimeline {
         inputs.stream().mapToLong(CompiledTopology.Upstream::delayMs).toArray());
   }
 
-  /** Subtracts a delay from a watermark that may be unknown or unlimited. */
+  /**
+   * Subtracts a delay from a watermark. Returns an unknown ({@code NO_TIME}) or unlimited ({@code
+   * Long.MAX_VALUE}) watermark unchanged.
+   */
   static long before(long watermarkMs, long delayMs) {
     return watermarkMs == ActiveTask.NO_TIME || watermarkMs == Long.MAX_VALUE
         ? watermarkMs
@@ -174,7 +179,7 @@ final class WatermarkTimeline {
   /**
    * Returns the stamp of a timer: the last stamp at which the watermark is below the due time. The
    * timer's results get this stamp, so they are not late in later steps. Returns {@link
-   * ArrivalPosition#UNLIMITED} if the timer is not due at the end.
+   * ArrivalPosition#UNLIMITED} if the timer is not yet due at the timeline's last known stamp.
    */
   long stampOfTimer(int watermark, long dueMs) {
     if (dueMs == ActiveTask.NO_TIME) {

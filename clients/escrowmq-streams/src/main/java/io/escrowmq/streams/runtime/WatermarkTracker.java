@@ -25,8 +25,8 @@ final class WatermarkTracker {
   private static final int MAX_POINTS = 32_768;
 
   /**
-   * The number of obsolete watermark history entries in a task's stored row above which the row is
-   * rewritten although the task has processed nothing. Rows should be small, because every fetch
+   * If a task's stored row has more obsolete watermark history entries than this, the row is
+   * rewritten even though the task has processed nothing. Rows should be small, because every fetch
    * response includes them.
    */
   private static final int MAX_OBSOLETE_POINTS = 32;
@@ -85,7 +85,7 @@ final class WatermarkTracker {
   /**
    * Queues with a common watermark: a single queue, or all queues of a topic.
    *
-   * @param steps the indexes of the watermarks that wait for the queues
+   * @param steps the watermark indexes of the steps whose watermarks depend on these queues
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record QueueGroup(List<Cursor> queues, int[] steps) {}

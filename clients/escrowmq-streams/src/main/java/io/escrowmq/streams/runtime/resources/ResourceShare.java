@@ -32,7 +32,10 @@ public interface ResourceShare {
   /** Reports the size of the cached state, and returns the size that the cache may have. */
   long stateLimitBytes(long usedBytes);
 
-  /** Reports whether the task runner has events to fetch. */
+  /**
+   * Reports whether the task runner has a backlog. Task runners with a backlog get more of the
+   * fetch memory.
+   */
   default void lagging(boolean lagging) {}
 
   /**

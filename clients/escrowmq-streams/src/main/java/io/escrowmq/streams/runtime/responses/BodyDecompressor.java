@@ -55,7 +55,7 @@ public final class BodyDecompressor {
     return plain;
   }
 
-  /** A class of its own, so that the library is loaded only for a body that needs it. */
+  /** A class of its own, so that the LZ4 library is loaded only for a body that needs it. */
   private static final class Lz4 {
     static InputStream open(byte[] body) throws IOException {
       // The pure Java decoder checks all bounds, and needs no native access.

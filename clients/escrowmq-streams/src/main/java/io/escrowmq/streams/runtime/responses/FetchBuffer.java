@@ -24,8 +24,8 @@ public final class FetchBuffer {
   private static final int MAX_READ_AHEAD_EVENTS = 2_048;
 
   /**
-   * At most the buffered events divided by this number are decoded in advance, because decoded
-   * values take more memory than their bodies.
+   * Limits decoding in advance to an eighth of the buffered events, because decoded values take
+   * more memory than their bodies.
    */
   private static final int READ_AHEAD_DIVISOR = 8;
 
@@ -55,7 +55,8 @@ public final class FetchBuffer {
   /**
    * The events of one response.
    *
-   * @param skipped for each event, the total length of the gaps before it; empty without gaps
+   * @param skipped for each event, the number of offsets before it in this response that compaction
+   *     has removed; empty if there are none
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record FetchedPage(

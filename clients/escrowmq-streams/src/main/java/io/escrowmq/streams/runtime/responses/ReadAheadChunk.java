@@ -25,7 +25,10 @@ final class ReadAheadChunk {
     this.values = new AtomicReferenceArray<>(count);
   }
 
-  /** Decodes the uncompressed bodies. {@code from} is the index of the chunk's first event. */
+  /**
+   * Decodes the chunk's bodies, skipping compressed ones. {@code from} is the index of the chunk's
+   * first event in {@code events}.
+   */
   void decode(PackedEvents events, int from, Function<byte[], Object> decoder) {
     for (int i = values.length() - 1; i > reachedIndex.get(); i--) {
       ReadEvents.Event event = events.get(from + i);
