@@ -44,7 +44,10 @@ final class BatchCommitter {
     this.appliedEntry = views.lastCheckpoint().appliedEntry();
   }
 
-  /** Returns the output whose progress this committer waits for. */
+  /**
+   * Returns the log output that must write, and if requested sync, a batch before the batch is
+   * applied.
+   */
   LogOutput output() {
     return output;
   }

@@ -89,8 +89,7 @@ final class BatchSequencer {
    * loss of leadership. The caller must have failed those batches first.
    *
    * @param appliedTail a tail at the log position up to which the views are current
-   * @param storeId the current store id, since an empty store may have adopted that of another
-   *     member
+   * @param storeId the current store id, since an empty store may have adopted another member's id
    */
   void resetToApplied(LogTail appliedTail, long storeId) {
     rules.resetToApplied();
@@ -148,7 +147,10 @@ final class BatchSequencer {
     }
   }
 
-  /** Returns false if the log has no space for the batch yet. */
+  /**
+   * Sequences or fails the batch at the head of the ring buffer. Returns false, and leaves the
+   * batch there, if the log has no space for the batch yet.
+   */
   private boolean take(SubmittedBatch next) {
     clock.take();
     Optional<StorageException> refusal = output.refusal(next.epoch());
@@ -260,8 +262,9 @@ final class BatchSequencer {
   }
 
   /**
-   * Returns the time for the frame header. A frame that contains only restored messages takes their
-   * time, so that retention expires its segment by the age of the messages.
+   * Returns the time for the frame header. A frame that contains only restored messages (copied
+   * from another store) takes the original store time of its last message, so that retention
+   * expires its segment by the age of the messages.
    */
   private long frameTimeMs(SubmittedBatch batch) {
     return isRestored(batch.ops().getFirst())

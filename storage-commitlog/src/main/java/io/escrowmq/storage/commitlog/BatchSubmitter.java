@@ -76,8 +76,8 @@ final class BatchSubmitter {
   }
 
   /**
-   * Submits a batch for the given leader epoch, or for any (0). If this method throws, the batch
-   * has no effect.
+   * Submits a batch that is valid only in the given leader epoch; 0 means any epoch. If this method
+   * throws, the batch has no effect.
    */
   void submit(WriteBatch batch, long epoch, CompletableFuture<WriteReceipt> receipt) {
     FramePlan plan = new FramePlan(batch);

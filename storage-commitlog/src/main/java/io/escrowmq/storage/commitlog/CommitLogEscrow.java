@@ -47,8 +47,8 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
 
   @Override
   public HoldStatus status(HoldId id) {
-    // Finding neither a hold nor a decision can be a race: an expired decision may be replaced by a
-    // new hold between the two lookups. A second attempt then finds the hold.
+    // Look twice: if a new hold replaces an expired decision between the two lookups below, the
+    // first attempt finds neither the hold nor the decision.
     for (int i = 0; i < 2; i++) {
       if (holdsView.find(id).isPresent()) {
         return HoldStatus.HELD;

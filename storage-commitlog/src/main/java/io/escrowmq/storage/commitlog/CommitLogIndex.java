@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /**
- * Looks up messages by key. Every candidate is verified against the message itself. Thread-safe.
+ * Looks up messages by key. The index stores only hashes of keys, so each message found is read and
+ * compared with the query. Thread-safe.
  */
 record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) implements MessageIndex {
 
@@ -42,7 +43,8 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   /**
    * Collects matches until there is at least one more than the page limit, or none is left.
    *
-   * @param candidates maps the position in an index row to the positions that the row covers
+   * @param candidates maps the log position in an index row to the log positions of the messages
+   *     that share the row
    */
   private NavigableMap<KeyIndex.SearchPosition, Message> search(
       Query query, long hash, LongFunction<List<Long>> candidates) {
@@ -70,7 +72,10 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
     return found;
   }
 
-  /** Returns the entries of a batch that are still visible, and that may match the query. */
+  /**
+   * Returns the untrimmed messages of a record batch; none if the batch's topic differs from the
+   * query's.
+   */
   private List<Message> inBatch(Query query, RecordBatch batch) {
     Message envelope = batch.envelope();
     if (!envelope.topic().equals(query.topic())) {

@@ -98,8 +98,8 @@ record CommitLogReader(
 
   /**
    * Finds a message inside a record batch. The position of such a message is the position of the
-   * batch's record plus the message's index (0 to 255), so each aligned record start in that range
-   * is tried.
+   * batch's record plus the message's index (0 to 255), so each of the 32 nearest multiples of 8 at
+   * or before {@code position} is tried as the start of the record.
    */
   private Optional<Message> entryAt(long position) {
     Optional<Message> found = Optional.empty();

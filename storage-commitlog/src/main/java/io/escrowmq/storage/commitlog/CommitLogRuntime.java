@@ -44,8 +44,8 @@ final class CommitLogRuntime implements AutoCloseable {
   private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog", 4);
 
   /**
-   * Distinguishes the engine of a single node from that of a replica: the kind of log, and the
-   * output that receives the frames.
+   * The two parts in which the engines of a single node and of a replica differ: the kind of log,
+   * and the output that receives the frames.
    */
   record EngineKind(LogKind log, OutputFactory outputs) {
 

@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Takes snapshots of an open store: the views as of their last checkpoint, and the log up to the
- * last acknowledged batch. Opening a snapshot replays the difference, as after a crash. Retention
- * waits while a snapshot is taken; reads and writes continue.
+ * last acknowledged batch. Opening a snapshot replays the log from that checkpoint, as after a
+ * crash. Retention waits while a snapshot is taken; reads and writes continue.
  */
 record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMaintenance maintenance)
     implements Snapshots.OfFiles {
@@ -31,8 +31,8 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
   }
 
   /**
-   * Syncs the log up to the position, because writes with weaker durability are acknowledged before
-   * their sync.
+   * Syncs the log up to the position, because writes with the durability {@code WRITTEN} are
+   * acknowledged before their sync.
    */
   private void sync(long end) {
     LogDevice device = thread.device();

@@ -120,7 +120,8 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Writes a checkpoint of all applied batches. Engine thread only.
+   * Starts a checkpoint of all applied batches, and waits for its files if {@code wait} is set.
+   * Engine thread only.
    *
    * @return false if nothing needs a checkpoint, if the log has failed, or if the disk lacks space:
    *     running out of space during a checkpoint would fail the store until it is reopened

@@ -8,9 +8,9 @@ import io.escrowmq.storage.commitlog.views.LogViews;
 import java.util.Map;
 
 /**
- * Applies frames whose outcomes are already recorded to the views, through the same {@link
- * MutationRules} as live batches. Used for recovery after the last checkpoint, and by followers for
- * the leader's frames. Sequencer thread only.
+ * Updates the views from frames that are already in the log, through the same {@link MutationRules}
+ * as live batches. Recovery replays the frames after the last checkpoint, and followers replay the
+ * leader's frames. Confined to the engine thread once recovery has ended.
  */
 final class FrameReplayer {
 
@@ -27,7 +27,10 @@ final class FrameReplayer {
     this.storeTimeMs = storeTimeMs;
   }
 
-  /** Returns the latest store time so far, in milliseconds since the epoch. */
+  /**
+   * Returns the highest store time of the replayed frames, or the initial time if that is higher,
+   * in milliseconds since the epoch.
+   */
   long storeTimeMs() {
     return storeTimeMs;
   }
@@ -36,7 +39,10 @@ final class FrameReplayer {
     return frames;
   }
 
-  /** Returns whether an intact frame was inconsistent with the state in the views. */
+  /**
+   * Returns whether a replayed record had no effect, or got another queue offset than its frame
+   * records, which means that the views do not match the log.
+   */
   boolean isInconsistent() {
     return inconsistent;
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 
 /**
- * The cleaner of a single node. It raises the minimum offsets of the queues, and deletes the files
- * only after a checkpoint has recorded that.
+ * Deletes expired data on a single node. Raises the minimum offsets of the queues first, and
+ * deletes the segment files only after a checkpoint contains the new offsets.
  */
 record LocalLogCleaner(
     LogSegments segments,
@@ -60,7 +60,10 @@ record LocalLogCleaner(
     // A single node has no leader to follow.
   }
 
-  /** Deletes the segments before the boundary, which the last checkpoint must not need. */
+  /**
+   * Deletes the segments that end at or before the log position {@code boundary}, and returns their
+   * number. The last checkpoint must not refer to these segments.
+   */
   int delete(long boundary) throws IOException {
     int deleted = 0;
     for (LogSegment segment : List.copyOf(segments.all())) {

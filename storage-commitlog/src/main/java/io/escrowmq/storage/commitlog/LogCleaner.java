@@ -14,8 +14,9 @@ interface LogCleaner {
   void deleteDecisionsBefore(long beforeMs) throws IOException;
 
   /**
-   * Deletes the log before the boundary, which must no longer be needed. The time is the store time
-   * of the first remaining frame. Returns the number of deleted segments.
+   * Deletes the segments before the log position {@code boundary}, whose data must no longer be
+   * needed, and returns their number. {@code firstTimeMs} is the store time of the first remaining
+   * frame.
    */
   int deleteLogBefore(long boundary, long firstTimeMs) throws IOException;
 

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers the views to the end of the log by replaying every frame after the last checkpoint
+ * Brings the views up to date with the log by replaying every frame after the last checkpoint
  * through the same rules as live traffic. Truncates a torn tail, and refuses to open a store whose
  * acknowledged data is damaged.
  */
@@ -40,8 +40,8 @@ final class LogRecovery {
 
     /**
      * Returns a copy whose end position excludes the header of a last segment that has no frame
-     * yet. Replicas compare log ends in this form, because each replica creates empty segments
-     * independently.
+     * yet. Each replica creates empty segments on its own, so counting the header would give
+     * replicas with the same frames different log ends.
      */
     RecoveryResult endBefore(LogSegments segments) {
       return new RecoveryResult(segments.endBefore(end), storeTimeMs, frames);
@@ -72,7 +72,7 @@ final class LogRecovery {
     return new RecoveryResult(end, frameReplayer.storeTimeMs(), frameReplayer.frames());
   }
 
-  /** Returns whether an intact frame was inconsistent with the state in the views. */
+  /** Returns whether the replay failed because the views do not match an undamaged frame. */
   boolean isInconsistent() {
     return frameReplayer.isInconsistent();
   }

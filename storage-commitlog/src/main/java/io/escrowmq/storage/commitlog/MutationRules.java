@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * Determines the effect of each mutation from the store's state, which includes all batches
  * sequenced so far. Live batches and frames that are replayed from the log both pass through this
- * class. Sequencer thread only.
+ * class. Confined to the engine thread.
  */
 final class MutationRules implements Preconditions.Known {
 
@@ -68,7 +68,10 @@ final class MutationRules implements Preconditions.Known {
     views.queuesView().resetToApplied();
   }
 
-  /** Decides one record against the state that results from all earlier records. */
+  /**
+   * Determines the outcome and effect of one record, given the state that results from all earlier
+   * records.
+   */
   RecordResult decide(LogOp op) {
     return switch (op) {
       case LogOp.Append append -> append(append);

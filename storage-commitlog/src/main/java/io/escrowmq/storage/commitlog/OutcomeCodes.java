@@ -20,8 +20,8 @@ final class OutcomeCodes {
   private OutcomeCodes() {}
 
   /**
-   * Adds the outcomes of the consecutive preconditions at the index, and returns the index of the
-   * mutation after them.
+   * Adds the outcome {@code APPLIED} for each consecutive precondition from index {@code from} on,
+   * and returns the index of the first mutation after those preconditions.
    */
   static int skipPreconditions(List<Mutation> mutations, int from, List<Outcome> outcomes) {
     int next = from;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param result the value of the receipt, or null if the batch fails
  * @param failure the cause of the failure, or null
  * @param effects the changes to the views
- * @param number the sequence number assigned by {@link MutationRules}; 0 if the batch was not
- *     decided
+ * @param number the sequence number assigned by {@link MutationRules}; 0 if the batch failed before
+ *     its mutations were evaluated
  * @param end the log position that must be written before the batch completes
  * @param required the log position that must be durable before the batch completes
  */

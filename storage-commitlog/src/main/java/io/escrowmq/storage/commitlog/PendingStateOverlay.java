@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that are sequenced but not yet in the views. The sequencer decides the next batch
- * against the views with this overlay on top. Sequencer thread only.
+ * from this overlay first, and from the views for holds and rows that the overlay lacks. Confined
+ * to the engine thread.
  */
 final class PendingStateOverlay {
 

@@ -215,7 +215,7 @@ final class QueueScan {
   private Optional<Message> movedMessage(IndexEntry found) {
     IndexEntry entry = found;
     for (int i = 0; i < MAX_ATTEMPTS && !isDeleted(); i++) {
-      // Looks the queue up again, because its cached state may have been evicted.
+      // Look the queue up again: this scan's QueueState is stale if the cache has evicted it.
       entry = queuesView.find(queue.id()).flatMap(now -> queuesView.entry(now, next)).orElse(entry);
       BodyRef body = entry.body();
       Optional<ByteBuffer> bytes = records.message(body.position(), body.offset(), body.size());

@@ -24,7 +24,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
 
   /**
    * The directory to which the old views move after a successful rebuild, to be deleted. A crash
-   * may leave it partly deleted, so it is never used again.
+   * may leave it partly deleted, so its contents are never read again.
    */
   private static final String REPLACED = "views-replaced";
 
@@ -33,8 +33,9 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
       Path directory, LogSegments segments, DiskPressure pressure, long durableMark) {}
 
   /**
-   * Opens the views. Views that are ahead of their recorded log position, which a full disk can
-   * cause, are rebuilt if the log is still complete.
+   * Opens the views. After a full disk, the views can contain changes from beyond their
+   * checkpoint's log position. Such views are rebuilt from the log, if no segment has been deleted
+   * yet.
    *
    * @throws StorageException.Corrupt if acknowledged data is damaged or missing
    */
@@ -44,7 +45,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     Path replaced = recoveryInputs.directory().resolve(REPLACED);
     delete(replaced);
     if (Files.exists(aside)) {
-      // The process stopped while it was rebuilding the views.
+      // The process stopped during a rebuild. Replace the unfinished views with the old ones.
       delete(views);
       Files.move(aside, views);
     }

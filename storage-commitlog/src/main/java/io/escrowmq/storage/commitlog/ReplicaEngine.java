@@ -67,8 +67,8 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Returns the log to which replicated frames are written. For one thread, other than the engine
-   * thread.
+   * Returns the log to which replicated frames are written. Only one thread may use the log, and
+   * not the engine thread.
    */
   public ReplicaLog log() {
     return log;
@@ -83,7 +83,7 @@ public final class ReplicaEngine implements AutoCloseable {
     return new FrameReader(segments());
   }
 
-  /** Returns the last durable checkpoint at the time the engine was opened. */
+  /** Returns the checkpoint from which the engine recovered when it was opened. */
   public LogViews.Checkpoint opened() {
     return runtime.files().views().lastCheckpoint();
   }
@@ -101,8 +101,8 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Writes a batch for the given leader epoch, or for any (0). The whole batch is rejected if
-   * another epoch has begun.
+   * Writes a batch, which is rejected unless this member leads in the given epoch; 0 means any
+   * epoch.
    */
   public CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
     return runtime.batchSubmitter().write(batch, epoch);
@@ -156,8 +156,8 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Applies the frames of another leader. No batch of this member's own leadership may be pending.
-   * Engine thread only.
+   * Applies frames that another member wrote as the leader. No batch that this member sequenced may
+   * be pending. Engine thread only.
    *
    * @param end the log position after the frames
    * @throws StorageException.Corrupt if the frames are inconsistent with the local state

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 
 /**
- * The cleaner of a replicated store. The leader writes the expiry to the log, as queue trims and
- * one expiry record; every member then deletes its own files.
+ * Deletes expired data in a replicated store. The leader writes the expiry to the log, as queue
+ * trims and one expiry record; every member then deletes its own files.
  */
 final class ReplicatedLogCleaner implements LogCleaner {
 

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the oldest segments. First the data that is still needed (the bodies of live holds and of
  * recently released messages) is copied to the end of the log. Then the minimum offsets of the
- * queues are raised. The files are deleted only after a checkpoint has recorded both. One run at a
- * time.
+ * queues are raised. The files are deleted only after a checkpoint contains the new positions of
+ * the bodies and the new offsets. One run at a time.
  */
 final class SegmentRetention {
 
@@ -123,7 +123,10 @@ final class SegmentRetention {
         copied);
   }
 
-  /** Returns the expired segments before the first one with a message that must be kept. */
+  /**
+   * Cuts the list of expired segments before the first segment with a message that the registered
+   * {@code QueueReaders} do not yet allow to be deleted.
+   */
   private List<LogSegment> withoutKeptMessages(List<LogSegment> expired) {
     if (expired.isEmpty()) {
       return expired;
@@ -142,8 +145,8 @@ final class SegmentRetention {
   }
 
   /**
-   * Returns the longest prefix of segments that may be deleted. The active segment is never
-   * included.
+   * Returns the oldest segments that the age limit, the size limit or a nearly full disk allows to
+   * be deleted. The active segment is never included.
    */
   private List<LogSegment> deletableSegments() throws IOException {
     List<LogSegment> candidates = new ArrayList<>(files.segments().all());
@@ -222,7 +225,8 @@ final class SegmentRetention {
   }
 
   /**
-   * Copies every body before the boundary that is still needed, and returns the number of copies.
+   * Copies the message bodies that lie before the log position {@code boundary} and are still
+   * needed to the end of the log, and returns the number of copies.
    */
   private int moveBodies(RecordReader records, long boundary) {
     List<CompletableFuture<WriteReceipt>> pending = new ArrayList<>();
@@ -269,7 +273,7 @@ final class SegmentRetention {
     return 1;
   }
 
-  /** Waits for the batches, and rethrows the failure of a batch. */
+  /** Waits for the receipts in order, and rethrows the first failure. */
   static void await(List<CompletableFuture<WriteReceipt>> pending) {
     try {
       pending.forEach(CompletableFuture::join);

@@ -5,8 +5,8 @@ import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 
 /**
  * Provides the store time, which never decreases and is never earlier than the submission of a
- * batch. The clock is read once for all batches that are in the ring at that moment. Sequencer
- * only.
+ * batch. One reading of the system clock serves all batches that are in the ring buffer at that
+ * moment. Confined to the engine thread.
  */
 final class StoreClock {
 

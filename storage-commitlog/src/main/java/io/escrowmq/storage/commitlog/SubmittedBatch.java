@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param frameBytes the size of the frame
  * @param external the frame, if it is stored outside the ring
  * @param sync whether the receipt waits for a sync
- * @param deferSync whether the sync may be deferred to share that of another batch
+ * @param deferSync whether the batch may wait for a later batch's sync instead of requesting its
+ *     own
  * @param epoch the batch is rejected unless this member leads in this epoch; 0 for any epoch
  */
 record SubmittedBatch(

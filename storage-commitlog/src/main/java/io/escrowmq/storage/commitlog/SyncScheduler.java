@@ -32,9 +32,9 @@ final class SyncScheduler {
   private static final int MAX_DEFERRED_ROUNDS = 16;
 
   /**
-   * The engine thread writes the log itself only while at most this many batches are pending. It
-   * first applies the batches that are already durable, and applying this many takes about as long
-   * as waking the writer thread.
+   * The engine thread writes the log itself only while at most this many batches are pending.
+   * Before writing, the engine thread applies the batches that are already durable, and applying
+   * this many delays the write for about as long as waking the writer thread.
    */
   static final int MAX_INLINE_BATCHES = 16;
 
@@ -108,7 +108,9 @@ final class SyncScheduler {
     }
   }
 
-  /** Ends a round of the sequencer, and starts a write unless all submitted frames can wait. */
+  /**
+   * Ends a round of the sequencer, and starts a write unless all new frames have a deferred sync.
+   */
   void endRound(LogTail tail, boolean taken) {
     if (handedOver < frameRingBuffer.head()) {
       submit(tail.active(), tail.position(), null, 0, 0, false);
@@ -138,7 +140,10 @@ final class SyncScheduler {
     }
   }
 
-  /** Writes the frames for which the writer was not woken. Returns false if there were none. */
+  /**
+   * Writes, on the engine thread, the frames that {@code startWrite} did not leave to the writer
+   * thread. Returns false if there were none.
+   */
   boolean writeInline() {
     if (!inlineDue) {
       return false;

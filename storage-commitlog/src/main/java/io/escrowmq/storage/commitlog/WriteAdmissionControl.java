@@ -81,7 +81,10 @@ final class WriteAdmissionControl {
     return waitingForSpace || outOfSpace != null;
   }
 
-  /** Allows another attempt to grow the log, because the situation may have changed. */
+  /**
+   * Lets the sequencer retry the batch that waits for space, because the next segment may be ready
+   * by now.
+   */
   void retry() {
     waitingForSpace = false;
   }

@@ -195,7 +195,7 @@ final class JdbcEngine implements AutoCloseable {
       return Optional.empty();
     }
     // All shards of a cluster relay from the same intake table, each a disjoint subset of the rows.
-    // They therefore claim the table under the cluster's name.
+    // The shards therefore claim the table under the cluster's name.
     String owner =
         connectionFactory.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
     IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);

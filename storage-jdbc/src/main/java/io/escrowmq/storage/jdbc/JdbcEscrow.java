@@ -126,7 +126,8 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
   }
 
   /**
-   * Filters on the column of keys in the database, so that only possible matches are transferred.
+   * Lets the database filter on the column {@code message_keys}, so that only possible matches are
+   * transferred.
    */
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int maxScanned) {
@@ -174,7 +175,10 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
         (row, _) -> new DecidedHold(HoldIdCodec.read(row, "hold_id"), StoredDecisions.read(row)));
   }
 
-  /** Returns a page of rows in id order that satisfy a condition with one parameter. */
+  /**
+   * Returns a page of the rows of {@code select} in hold id order; {@code value} is the parameter
+   * of its {@code where} clause.
+   */
   private <T> List<T> page(
       String select, Object value, Optional<HoldId> after, int limit, RowMapper<T> mapper) {
     String order = "order by hold_id fetch first ? rows only";

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads visible messages. Bounds and the newest messages come from memory, all others from the
- * database. Safe on virtual threads.
+ * Reads visible messages. Queue bounds and the newest messages come from memory, older messages
+ * from the database. Safe on virtual threads.
  */
 final class JdbcLog implements MessageLog {
 
@@ -44,7 +44,10 @@ final class JdbcLog implements MessageLog {
   /** Bodies of up to this many bytes are always fetched with their rows. */
   private static final int SMALL_BYTES = 4096;
 
-  /** Selects the message columns. A body above a given size is not fetched. */
+  /**
+   * Selects the message columns. The body is null if the message is larger than the first
+   * parameter.
+   */
   private static final String PAGE =
       "select queue_offset, position, store_ms, "
           + RecordAssembler.COLUMNS.replaceFirst(
@@ -178,7 +181,7 @@ final class JdbcLog implements MessageLog {
           return found;
         }
       } catch (StorageException.Unavailable e) {
-        // The bucket was dropped concurrently.
+        // A missing table means that retention has just dropped the bucket; query the later ones.
         if (!SqlFailure.isMissingTable(e.getCause())) {
           throw e;
         }
@@ -193,7 +196,10 @@ final class JdbcLog implements MessageLog {
     return found;
   }
 
-  /** Reads rows up to the limits, and reads again if the first body was too large to be fetched. */
+  /**
+   * Reads rows up to the limits, and reads again with fewer rows and a higher body size limit if
+   * the first message's body was too large to be fetched.
+   */
   private List<Message> read(
       String sql, QueueId queue, QueueHead head, long from, ReadLimits limits) {
     int bytes = Math.min(limits.maxBytes(), MAX_READ_BYTES);

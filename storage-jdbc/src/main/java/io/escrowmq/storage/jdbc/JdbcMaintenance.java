@@ -110,7 +110,7 @@ record JdbcMaintenance(
             .select(MESSAGES, after, PAGE)
             .map((row, context) -> {
               // Use the column body_crc, which the engine computed itself. The checksum inside the
-              // message comes from the sender, who may have computed it in another way.
+              // message comes from the sender, and may differ from Message.crcOf(body).
               Message message = stamped.map(row, context);
               boolean intact = Message.crcOf(message.body()) == row.getInt("body_crc");
               return new ChecksumResult(message.position(), message.size(), intact);

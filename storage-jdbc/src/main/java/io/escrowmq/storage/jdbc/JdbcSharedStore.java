@@ -144,8 +144,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Checks the configured number of shards. Shards are never removed, so a smaller number means a
-   * different cluster or a mistake.
+   * Checks the configured number of shards. Shards are never removed, so a number below the
+   * database's shard count is refused as a mistake.
    */
   private void checkShardCount(int known, int configured) {
     String others = String.join(", ", servers().stream().map(ServerState::name).toList());

@@ -46,7 +46,10 @@ public final class JdbcStorage extends AssembledStorage {
     return open(settings, context, connectionFactory, CommitMark.NONE);
   }
 
-  /** Opens a shard in which this server has seen the given commit of another server. */
+  /**
+   * Opens a shard. {@code observed} is the last commit that this server saw the shard's previous
+   * owner make; it reveals whether the database has lost commits since.
+   */
   static JdbcStorage open(
       StorageSettings settings,
       StorageContext context,

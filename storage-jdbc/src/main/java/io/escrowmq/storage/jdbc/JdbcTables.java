@@ -25,7 +25,10 @@ final class JdbcTables implements Tables {
   private final String select;
   private final String nextName;
 
-  /** Creates a reader for the store's rows in the database table with this name. */
+  /**
+   * Creates a reader; {@code rows} is the name of the SQL table that holds the rows of all the
+   * store's tables.
+   */
   JdbcTables(SqlReads readers, String rows) {
     this.readers = readers;
     this.nextName =

@@ -29,7 +29,7 @@ public final class ColdReadLoader implements AutoCloseable {
   /** The data that was written within this distance of the log's end is assumed to be cached. */
   static final long RECENT_BYTES = 32L << 20;
 
-  /** The unit in which residency is checked and missing data is loaded. */
+  /** The unit in which data is looked for in the page cache, and loaded if missing. */
   static final int CHUNK_BYTES = 64 << 10;
 
   /** The unit of read-ahead. A larger read would delay the log's syncs for longer. */
@@ -63,7 +63,10 @@ public final class ColdReadLoader implements AutoCloseable {
   private final AtomicLong loadedBytes = new AtomicLong();
   private final AtomicLong throttledNanos = new AtomicLong();
 
-  /** The latest residency checks, by chunk number modulo the length; see {@link #stamp}. */
+  /**
+   * The latest residency checks, indexed by chunk number modulo {@code CHECK_SLOTS}; see {@link
+   * #stamp}.
+   */
   private final AtomicLongArray checks = new AtomicLongArray(CHECK_SLOTS);
 
   /**
@@ -213,7 +216,7 @@ public final class ColdReadLoader implements AutoCloseable {
     return load;
   }
 
-  /** Waits on a timer of the JDK, because a plain park could end early. */
+  /** Sleeps for the full duration, unlike {@code LockSupport.parkNanos}, which may return early. */
   private static void pause(long nanos) {
     new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, NANOSECONDS).join();
   }

@@ -10,10 +10,10 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to the log past the page cache ({@code O_DIRECT}). Such writes must be whole blocks from
- * aligned memory, so frames are copied into the {@link TailCache} and written from there. A partly
- * filled last block is written again with the next frames. A direct write is not durable before the
- * segment is synced. One thread at a time.
+ * Appends to the log, bypassing the page cache ({@code O_DIRECT}). Such writes must be whole blocks
+ * from aligned memory, so frames are copied into the {@link TailCache} and written from there. A
+ * partly filled last block is written again with the next frames. A direct write is not durable
+ * before the segment is synced. One thread at a time.
  */
 public final class DirectWriter implements AutoCloseable {
 
@@ -87,7 +87,9 @@ public final class DirectWriter implements AutoCloseable {
     }
   }
 
-  /** Writes the remaining bytes at the end of the log. */
+  /**
+   * Writes the remaining bytes of {@code source} at {@code position}, which is the end of the log.
+   */
   void write(LogSegment segment, ByteBuffer source, long position) throws IOException {
     if (!segment.equals(current)) {
       close();
@@ -104,8 +106,8 @@ public final class DirectWriter implements AutoCloseable {
   }
 
   /**
-   * Loads the bytes between the start of the block and the position into the cache, because the
-   * next write rewrites the whole block.
+   * Loads the bytes that precede the position in its disk block into the {@code TailCache}, because
+   * the next write rewrites the whole block.
    */
   private void continueAt(LogSegment segment, long position) throws IOException {
     long block = position & -BLOCK_BYTES;

@@ -27,7 +27,7 @@ public final class DurableMark implements AutoCloseable {
    * Opens or creates the file at its full size, because failing to extend it later on a full disk
    * would look like a device failure.
    *
-   * @param storeId supplies the store id, since an empty replica may adopt that of another member
+   * @param storeId supplies the store id, since an empty replica may adopt another member's id
    */
   public DurableMark(Disk disk, Path path, LongSupplier storeId) throws IOException {
     this.file = disk.open(path);

@@ -46,7 +46,7 @@ final class FrameDecoder {
   }
 
   /**
-   * Returns whether the header lies within the available bytes and its checksum matches.
+   * Returns whether the frame header lies within the available bytes and its checksum matches.
    *
    * @param salt the number with which the stored checksum is XORed; 0 except in a recycled segment
    */

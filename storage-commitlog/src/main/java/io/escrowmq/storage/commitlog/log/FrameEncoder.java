@@ -15,11 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the records of a batch into claimed memory, on the caller's thread. Queue offsets,
- * positions and the store time are left unset for the sequencer to fill in. Not thread-safe; one
- * instance per frame.
+ * Encodes the records of a batch into the space reserved for its frame, on the caller's thread.
+ * Queue offsets, positions and the store time are left unset for the sequencer to fill in. Not
+ * thread-safe; one instance per frame.
  *
- * @param target a view that only this encoder uses
+ * @param target a view of the frame's buffer that only this encoder uses
  * @param frameAt the start of the frame in the view
  */
 public record FrameEncoder(ByteBuffer target, int frameAt) {
@@ -27,7 +27,10 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   public static final int EXPIRED_FRAME_BYTES =
       FrameLayout.aligned(FrameLayout.recordsAt(1) + RecordType.EXPIRED.fixedBytes());
 
-  /** Encodes every mutation that has a record, and returns the ops in the same order. */
+  /**
+   * Encodes one record for each mutation except preconditions, and returns a {@code LogOp} for each
+   * record, in the same order.
+   */
   public List<LogOp> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
     List<LogOp> ops = new ArrayList<>(plan.records());
@@ -40,7 +43,10 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return ops;
   }
 
-  /** Encodes a record that moves a body, which must be the only record of its frame. */
+  /**
+   * Encodes a frame with a single record: retention's copy of a message body from an expiring
+   * segment.
+   */
   public List<LogOp> encodeMove(LogOp move, Message body) {
     int recordAt = FrameLayout.recordsAt(1);
     int length = RecordType.MOVE_HELD.fixedBytes() + body.size();

@@ -7,7 +7,7 @@ package io.escrowmq.storage.commitlog.log;
  * <pre>
  * frame   0 magic  4 header CRC32C (bytes 8 to the end of the decisions)  8 frame length
  *         12 type  13 flags  14 record count  16 own position  24 store time ms
- *         32 position known durable when this was decided  40 store id
+ *         32 log position known to be durable when the frame was sequenced  40 store id
  *         48 decisions: per record 8 bytes (outcome code in the top byte, queue offset below)
  * record  0 CRC32C of the rest without stamped fields  4 length  8 type  9 hold kind
  *         10 name length  12 key, attributes or queue number

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Reads complete frames from the log for a member that is catching up. Frames of a recycled segment
- * are converted back to their standard form. Thread-safe.
+ * get their magic number and unsalted checksum back; see {@code SegmentFrameCodec}. Thread-safe.
  */
 public record FrameReader(LogSegments segments) {
   /** Consecutive frames of one segment, and the log position after them. */
@@ -43,7 +43,7 @@ public record FrameReader(LogSegments segments) {
     return Optional.of(completeFrames(segment.get(), bytes, at));
   }
 
-  /** Drops a trailing frame that was not read completely. */
+  /** Returns the frames in {@code bytes}, without a trailing frame that was not read completely. */
   private static Extent completeFrames(LogSegment segment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;

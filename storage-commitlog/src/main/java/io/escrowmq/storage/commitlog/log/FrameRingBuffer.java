@@ -36,8 +36,9 @@ public final class FrameRingBuffer<T> {
   private long head;
 
   /**
-   * Creates an empty ring. Its memory is freed by the garbage collector, because a closeable arena
-   * counts every access, and several threads would contend on that counter.
+   * Creates an empty ring. The garbage collector frees the ring's memory. An {@code Arena} that can
+   * be closed explicitly would count every access, and several threads would contend on that
+   * counter.
    *
    * @param capacityBytes a power of two, 1 MiB to 1 GiB
    * @param padding the entry that marks the unused end of the ring
@@ -96,13 +97,14 @@ public final class FrameRingBuffer<T> {
   }
 
   /**
-   * Returns a new view of the memory for the caller; a position's bytes start at {@link #offset}.
+   * Returns a new buffer over the ring's whole memory. {@link #offset} converts a ring position to
+   * an index in that buffer.
    */
   public ByteBuffer view() {
     return memory.duplicate();
   }
 
-  /** Returns the offset of a position in the memory. */
+  /** Converts a ring position, which only grows, to an index in the ring's memory. */
   public int offset(long position) {
     return (int) (position & capacity - 1);
   }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Completes ("seals") frames with the values that the sequencer assigns: outcomes, queue offsets,
- * positions, the store time and the header checksum. No other object may use the buffer view.
- * Sequencer thread only.
+ * positions, the store time and the header checksum. Sealing moves the position and limit of {@code
+ * frame}, so the sealer needs its own view of the buffer. Confined to the engine thread.
  */
 public record FrameSealer(ByteBuffer frame, long storeId) {
   /** Returns a sealer of the same store for frames in another buffer. */
@@ -31,7 +31,8 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
 
   /**
    * Writes the assigned queue and offset into the record that releases a held message, and then the
-   * record's checksum. Also required for a release that had no effect.
+   * record's checksum. Call this even for a release that had no effect, because the encoder leaves
+   * the checksum of a release unset.
    */
   public void stampRelease(int recordAt, long queueUid, long queueOffset) {
     int fields = recordAt + FrameLayout.RECORD_FIELDS;

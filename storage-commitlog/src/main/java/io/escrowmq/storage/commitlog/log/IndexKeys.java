@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The 64-bit hashes under which a message is indexed. Hits are verified against the message.
- * Immutable.
+ * The 64-bit hashes under which a message is indexed. Hashes can collide, so a search compares each
+ * message found with the query. Immutable.
  */
 public final class IndexKeys {
 

@@ -24,7 +24,7 @@ public record LogCopy(LogSegments segments, DiskPressure pressure) {
   /**
    * Writes the files.
    *
-   * @param end the end of a frame; the log must be durable up to it
+   * @param end the log position at which the copy ends; it must be the end of a frame, and durable
    * @param directory the segment directory, which is created if missing
    * @return the paths of the linked segments
    * @throws StorageException.Full if the disk has no space for a segment

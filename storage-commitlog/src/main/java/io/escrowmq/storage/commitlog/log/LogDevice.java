@@ -40,7 +40,7 @@ public final class LogDevice {
     this.durable = end;
   }
 
-  /** Returns the position up to which the operating system has the log. */
+  /** Returns the position up to which the log is written, but not necessarily synced. */
   public long written() {
     return written;
   }
@@ -93,7 +93,10 @@ public final class LogDevice {
             cause);
   }
 
-  /** Writes at a position; {@code end} is the log position after it. */
+  /**
+   * Writes frames at a log position, without syncing; {@code end} is the log position after the
+   * frames.
+   */
   void write(LogSegment segment, ByteBuffer source, long position, long end) throws IOException {
     segment.append(source, position);
     unsynced.putIfAbsent(segment.base(), segment);

@@ -3,8 +3,8 @@ package io.escrowmq.storage.commitlog.log;
 import java.util.List;
 
 /**
- * A verified frame, as read from disk. Its ops refer to bytes that are valid only while the scanner
- * is at this frame.
+ * A verified frame, as read from disk. Its records refer to bytes in the {@code LogScanner}'s
+ * buffer, which are valid only until the scanner moves on.
  *
  * @param position the log position of the first byte
  * @param length the length in bytes, including padding

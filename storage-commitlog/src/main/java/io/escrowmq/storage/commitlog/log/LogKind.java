@@ -14,8 +14,8 @@ public enum LogKind {
   }
 
   /**
-   * Returns the format version in the segment headers, so that a server that knows only the other
-   * kind rejects the segments.
+   * Returns the format version that is written into segment headers. Each kind has its own version,
+   * so that a server without replication support rejects replicated segments.
    */
   int version() {
     return version;

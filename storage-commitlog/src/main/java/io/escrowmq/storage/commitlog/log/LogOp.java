@@ -34,11 +34,17 @@ public sealed interface LogOp {
     }
   }
 
-  /** An append of a record batch, whose body is the envelope. */
+  /**
+   * Appends a record batch; {@code body} locates the envelope, the single message that wraps the
+   * batch.
+   */
   record AppendBatch(int recordAt, QueueId queue, Body body, IndexKeys keys, int entries)
       implements LogOp {}
 
-  /** A hold. A hold restored from another store keeps its original hold time. */
+  /**
+   * Stores a held message. The entry's {@code heldAtMs} is {@code OF_FRAME} for a new hold, and the
+   * original time for a hold restored from another store.
+   */
   record Hold(int recordAt, HoldEntry entry, Body body, IndexKeys keys) implements LogOp {}
 
   record Release(int recordAt, HoldId id) implements LogOp {}

@@ -33,8 +33,8 @@ public interface LogOutput extends AutoCloseable {
   }
 
   /**
-   * Returns whether the output is about to wake the sequencer anyway, in which case a submitter of
-   * new batches need not wake it.
+   * Returns whether the output will wake the engine thread when its current group is done, so that
+   * a submitter of new batches need not wake that thread.
    */
   boolean isBusy();
 
@@ -68,11 +68,15 @@ public interface LogOutput extends AutoCloseable {
   Optional<StorageException> failure();
 
   /**
-   * Returns an error if another member may have written to the log, so that the views may be stale.
+   * Returns an error if another member may have become the leader, in which case the local views
+   * may be stale.
    */
   Optional<StorageException> staleness();
 
-  /** Finishes the submitted chunks as far as possible, and stops. */
+  /**
+   * Stops the output. A local writer first writes and syncs the submitted chunks; a replicating
+   * output proposes no more chunks.
+   */
   @Override
   void close();
 }

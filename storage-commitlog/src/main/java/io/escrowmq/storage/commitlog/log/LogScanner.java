@@ -119,9 +119,9 @@ public final class LogScanner {
   }
 
   /**
-   * Rewrites the frames from a position to the last valid frame unchanged, and syncs them. The data
-   * that was read may exist only in the page cache, and after a failed sync the operating system
-   * may consider those pages clean.
+   * Rewrites the frames from a position to the last valid frame unchanged, and syncs them. A sync
+   * alone is not enough: after a failed sync, the operating system may consider pages clean that
+   * never reached the disk.
    */
   public void rewrite(long from) throws IOException {
     for (LogSegment segment : segments.all()) {

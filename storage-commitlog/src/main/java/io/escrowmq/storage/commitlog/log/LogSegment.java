@@ -75,7 +75,10 @@ public final class LogSegment {
     return header.createdMs();
   }
 
-  /** Returns the form in which this segment stores frames. */
+  /**
+   * Returns the codec for this segment's frames, whose headers are salted if the segment is
+   * recycled.
+   */
   SegmentFrameCodec frames() {
     return new SegmentFrameCodec(header.storeId(), header.salt());
   }
@@ -151,7 +154,8 @@ public final class LogSegment {
   }
 
   /**
-   * Reads a range of the given records. The caller holds a reference.
+   * Reads the record at {@code positions[i]} into {@code targets[i]}, for each {@code i} from
+   * {@code from} to {@code to - 1}. The caller holds a reference.
    *
    * <p>The records of a queue are interleaved with those of other queues, so each read misses the
    * CPU cache. Touching all records first lets the misses overlap, which saves a quarter of the
@@ -182,12 +186,17 @@ public final class LogSegment {
     }
   }
 
-  /** Returns whether reads at the position use the mapping. */
+  /**
+   * Returns whether reads at the position use the memory-mapped file, rather than the {@code
+   * TailCache} or a simulated disk.
+   */
   boolean isMapped(long position) {
     return access.realDisk() && !access.isCached(position);
   }
 
-  /** Returns a range of the mapping. The caller holds a reference. */
+  /**
+   * Returns a range of the log as a slice of the memory-mapped file. The caller holds a reference.
+   */
   MemorySegment mapped(long position, int length) throws IOException {
     return mapping().asSlice(position - base(), length);
   }

@@ -147,8 +147,8 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Returns the position of the first remaining byte. This is 0 while a replica has no segment
-   * because it is replacing its initial one.
+   * Returns the position of the first remaining byte. Returns 0 if there is no segment, as when a
+   * new replica replaces its initial segment with the leader's.
    */
   public long firstPosition() {
     Map.Entry<Long, LogSegment> first = byBase.firstEntry();
@@ -235,7 +235,10 @@ public final class LogSegments implements AutoCloseable {
         pathOf(base), new SegmentHeader(storeId, base, capacity, nowMs, kind, 0), pacer);
   }
 
-  /** Like {@link #create}, but in a spare file. Returns empty if none is available. */
+  /**
+   * Like {@link #create}, but reuses the file of an expired segment. Returns empty if no such file
+   * is available.
+   */
   Optional<LogSegment> recycle(long base, long capacity, long nowMs) throws IOException {
     Optional<Path> spare = spares.take(capacity);
     if (spare.isEmpty()) {
@@ -248,7 +251,7 @@ public final class LogSegments implements AutoCloseable {
     return Optional.of(segment);
   }
 
-  /** Adds a created segment, which must continue the last one. */
+  /** Adds a segment to the log; the segment must start where the last segment ends. */
   public void add(LogSegment segment) {
     if (!byBase.isEmpty() && last().end() != segment.base()) {
       throw new IllegalStateException(
@@ -273,8 +276,8 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Removes a segment from the log. A file that an earlier failure left behind is deleted first,
-   * because a gap between the files would make the log unreadable.
+   * Removes a segment from the log. If deleting the previously removed segment's file failed, that
+   * file is deleted first, because a gap between the files would make the log unreadable.
    */
   private void unregister(LogSegment segment) throws IOException {
     deleteUnregistered();

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Assigns log positions to frames, and rolls to the next segment. Sequencer only. */
+/**
+ * Assigns log positions to frames, and rolls to the next segment. Confined to the engine thread.
+ */
 public final class LogTail {
 
   private final LogSegments segments;
@@ -14,7 +16,10 @@ public final class LogTail {
   private LogSegment active;
   private long position;
 
-  /** Creates a tail at the end of the log, whose segments grow up to the given size. */
+  /**
+   * Creates a tail at {@code position}, the end of the log. Each new segment is twice as large as
+   * the previous one, up to {@code segmentBytes}.
+   */
   public LogTail(
       LogSegments segments, SegmentPreallocator preallocator, long position, long segmentBytes) {
     this.segments = segments;

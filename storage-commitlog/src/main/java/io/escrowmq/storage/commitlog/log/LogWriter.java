@@ -188,7 +188,7 @@ public final class LogWriter implements LogOutput, AutoCloseable {
       } finally {
         writing.unlock();
       }
-      // Runs after the lock is released, so that the woken thread can write the next group inline.
+      // Wake the engine thread only after unlocking, so that it can write the next group itself.
       onProgress.run();
     }
   }

@@ -91,7 +91,9 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
     return more;
   }
 
-  /** Returns whether the kernel has followed the advice. */
+  /**
+   * Calls madvise(2), and returns whether the call succeeded; false on systems other than Linux.
+   */
   private static boolean advise(MemorySegment pages, int advice) {
     if (!LINUX) {
       return false;

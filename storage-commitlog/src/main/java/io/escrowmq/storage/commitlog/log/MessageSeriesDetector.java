@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 /**
  * Detects a series: consecutive appends in a frame that go to one topic and whose ids differ only
  * in the last two characters, like the ids of a client batch. The first message is indexed by its
- * id, the second by the common id prefix, and the others are found by scanning from there. An index
- * row per message took a fifth of the server's time in {@code ./mq bench streams --topology
- * stateless}. One instance per frame; not thread-safe.
+ * id, the second by the common id prefix, and the others are found by scanning the log from the
+ * second. An index row per message would take a fifth of the server's time in {@code ./mq bench
+ * streams --topology stateless}. One instance per frame; not thread-safe.
  */
 public final class MessageSeriesDetector {
 

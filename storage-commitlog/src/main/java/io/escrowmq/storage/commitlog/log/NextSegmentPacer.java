@@ -10,8 +10,8 @@ final class NextSegmentPacer {
   private static final int STEPS = 256;
 
   /**
-   * Preparation starts when the active segment is a quarter full, and ends before that segment is
-   * full.
+   * The next segment is prepared while the filled fraction of the active segment rises from {@code
+   * BEGIN} to {@code READY}.
    */
   private static final double BEGIN = 0.25;
 
@@ -19,8 +19,8 @@ final class NextSegmentPacer {
 
   /**
    * New segments are not zero-filled once the log writes at least this many bytes per sync on
-   * average. Zero-filling spares each sync a metadata write, but writes every byte twice, which
-   * costs more for syncs of this size.
+   * average. Zero-filling spares each sync a metadata write, but writes every byte twice, which for
+   * syncs of this size costs more than it saves.
    */
   private static final int LARGE_SYNC_BYTES = 32 * 1024;
 

@@ -35,7 +35,8 @@ public final class PinnedEnvelopes implements AutoCloseable {
   }
 
   /**
-   * Returns the envelope of a record. Blocks until the record is in the page cache.
+   * Returns the envelope (the message that wraps a record batch) in the log record at {@code
+   * recordPosition}. Blocks until the record is in the page cache.
    *
    * @param index the index under which {@link #fileRange} finds the envelope
    * @return empty if the segment was deleted

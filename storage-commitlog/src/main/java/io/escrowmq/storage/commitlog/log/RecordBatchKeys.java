@@ -11,7 +11,8 @@ import java.util.OptionalLong;
 /**
  * Collects the hashes under which a record batch is indexed. All index rows point to the batch, and
  * a search reads the batch's entries. Ids that differ only in their last two characters therefore
- * share one row, with the hash of a {@link MessageSeriesDetector}.
+ * share one row, under the hash that {@link MessageSeriesDetector} computes from their common
+ * prefix.
  */
 final class RecordBatchKeys {
 

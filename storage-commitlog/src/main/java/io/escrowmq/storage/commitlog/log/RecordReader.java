@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads single records and verifies them on every read. Thread-safe. Parks the calling thread while
- * cold data is loaded.
+ * data that is not in the page cache is loaded.
  */
 public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /**
@@ -26,7 +26,7 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /** The largest position to which a record length can be added without an overflow. */
   private static final long MAX_POSITION = Long.MAX_VALUE - FrameLayout.MAX_FRAME_BYTES;
 
-  /** The kind of record at a position. */
+  /** A log record that made a message visible: an append or a release. */
   public sealed interface MessageRecord {
 
     /** An appended message, with its stored queue offset, position and store time. */
@@ -140,8 +140,8 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
       QueueId _ = envelope.queueId();
       return Optional.of(RecordBatch.of(envelope));
     } catch (IllegalArgumentException imitation) {
-      // These bytes are part of a message body that only looks like a record batch, because the
-      // engine stores only valid batches.
+      // The engine stores only valid record batches, so these bytes must be part of a message body
+      // that only looks like one.
       return Optional.empty();
     }
   }

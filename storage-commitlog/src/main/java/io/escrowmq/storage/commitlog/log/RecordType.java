@@ -44,7 +44,10 @@ enum RecordType {
     return FrameLayout.RECORD_FIELDS + fieldBytes;
   }
 
-  /** Returns whether a queue offset and a position are stamped into the record's message. */
+  /**
+   * Returns whether the record appends a message, into whose bytes the sequencer writes the queue
+   * offset and log position.
+   */
   boolean isAppend() {
     return this == APPEND || this == RESTORED || this == RECORD_BATCH;
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The log of one member of a replicated store. It writes replicated frames and segments at their
  * assigned positions, and skips data that it already has from before a restart.
  *
- * <p>A position is the end of the log after a frame: the header of a new segment is not counted
+ * <p>The end of the log is always the end of a frame: the header of a new segment is not counted
  * until the segment has a frame. Confined to one thread.
  */
 public final class ReplicaLog {
@@ -79,7 +79,8 @@ public final class ReplicaLog {
   }
 
   /**
-   * Verifies and decodes the frames that end after a position.
+   * Verifies and decodes the frames that end after the log position {@code after}, and skips the
+   * earlier ones.
    *
    * @param frames complete frames, from the buffer's position to its limit
    * @param position the log position of the first frame

@@ -10,8 +10,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Allocates the zeroed memory of a ring buffer. An arena would write the zeros itself, and so make
- * all pages resident at once; the pages of a large calloc(3) become resident when they are used.
+ * Allocates the zeroed memory of a ring buffer. Large rings use calloc(3), whose pages take
+ * physical memory only once they are used. An {@code Arena} would write the zeros itself, and so
+ * occupy all pages at once.
  */
 @SuppressWarnings("restricted") // The server runs with native access.
 final class RingMemory {

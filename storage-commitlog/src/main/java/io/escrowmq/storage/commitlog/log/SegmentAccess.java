@@ -16,7 +16,10 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
   private static final int PAGE_BYTES = 4096;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();
 
-  /** Writes sealed frames at the end of the log. A single node's buffer may be changed. */
+  /**
+   * Writes sealed frames at the end of the log. On a single node, the frames for a recycled segment
+   * are converted in place, which changes the caller's buffer.
+   */
   void append(LogSegment segment, ByteBuffer frames, long position) throws IOException {
     if (!frames.hasRemaining()) {
       return;
@@ -42,12 +45,15 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
     }
   }
 
-  /** Returns whether the position is in the cache of direct writes. */
+  /** Returns whether direct I/O is on and the position is in the {@code TailCache}. */
   boolean isCached(long position) {
     return direct != null && direct.cache().contains(position);
   }
 
-  /** Copies a range from the cache of direct writes. Returns false if the range is not there. */
+  /**
+   * Copies a range of the log from the {@code TailCache} of direct I/O. Returns false if the range
+   * is not there.
+   */
   boolean readCached(long position, byte[] target, int at, int length) {
     return direct != null && direct.cache().read(position, target, at, length);
   }

@@ -41,7 +41,10 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
     STEADY,
     /** Writes zeros and syncs them in large steps. */
     URGENT,
-    /** {@code fallocate} for the rest of the file; where that is missing, like {@link #URGENT}. */
+    /**
+     * Reserves the rest of the file with {@code fallocate}, without writing zeros. Behaves like
+     * {@link #URGENT} if {@code fallocate} is unavailable or fails.
+     */
     ALLOCATE
   }
 

@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
  */
 record SegmentFrameCodec(long storeId, int salt) {
 
-  /** Odd, so that a change of any one checksum changes the digest. */
+  /**
+   * The multiplier of the digest. It is odd, so that changing any one record's checksum changes the
+   * digest.
+   */
   private static final int MULTIPLIER = 0x9E3779B1;
 
   boolean isRecycled() {
@@ -62,7 +65,10 @@ record SegmentFrameCodec(long storeId, int salt) {
     return pad;
   }
 
-  /** Converts a stored frame back to the form in which members exchange it. */
+  /**
+   * Converts a stored frame back to the form that is replicated: with the magic number, and with an
+   * unsalted header checksum.
+   */
   void toSealedForm(ByteBuffer view, int at) {
     view.putInt(at, FrameLayout.MAGIC);
     view.putInt(at + FrameLayout.CRC, view.getInt(at + FrameLayout.CRC) ^ salt);

@@ -29,7 +29,7 @@ record SegmentHeader(
   private static final int FIELDS = 16;
   private static final int SALT = 48;
 
-  /** The version of a recycled segment, which only the log of a single node makes. */
+  /** The format version of a recycled segment. Only the log of a single node recycles segments. */
   private static final int RECYCLED_VERSION = 3;
 
   ByteBuffer encode() {

@@ -49,8 +49,9 @@ public final class SpareFiles {
   }
 
   /**
-   * Turns the file of a detached segment into a spare file. The old name is durably gone before the
-   * content can change. Returns false if the file must be deleted instead.
+   * Renames the file of an expired segment to a spare file. The rename is synced before the file
+   * can be overwritten, so that a crash cannot leave new data under the old segment's name. Returns
+   * false if the file must be deleted instead.
    */
   boolean add(LogSegment expired, long steadyMs) throws IOException {
     if (underPressure
@@ -71,7 +72,10 @@ public final class SpareFiles {
     return true;
   }
 
-  /** Takes a file of this size that nothing else refers to. The caller renames or deletes it. */
+  /**
+   * Takes a spare file of the given capacity that no reader, backup or socket refers to. The caller
+   * must rename or delete the file.
+   */
   Optional<Path> take(long capacity) throws IOException {
     for (Spare spare : spares) {
       if (capacity == segmentBytes && spare.former().isClosed() && spares.remove(spare)) {
@@ -84,7 +88,7 @@ public final class SpareFiles {
     return Optional.empty();
   }
 
-  /** Deletes the files that have waited for too long. */
+  /** Deletes the spare files that have been unused for at least {@code MAX_AGE_MS}. */
   public void deleteExpired(long steadyMs) throws IOException {
     for (Spare spare : spares) {
       if (steadyMs - spare.sinceMs() >= MAX_AGE_MS && spares.remove(spare)) {
@@ -111,7 +115,10 @@ public final class SpareFiles {
     return deleted;
   }
 
-  /** Deletes the files of an earlier process, whose recycling may have been interrupted. */
+  /**
+   * Deletes the spare files that an earlier process left, because that process may have stopped
+   * while recycling one of them.
+   */
   void deleteLeftovers() throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(directory)) {

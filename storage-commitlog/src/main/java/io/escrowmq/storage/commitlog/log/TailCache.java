@@ -85,8 +85,8 @@ final class TailCache {
   }
 
   /**
-   * Returns the memory for the next bytes. The oldest cached bytes are invalidated first if they
-   * occupy that memory, so that readers notice the reuse.
+   * Returns the memory for the next {@code length} bytes of the log. The oldest cached bytes are
+   * invalidated first if they occupy that memory, so that readers notice the reuse.
    */
   private MemorySegment claim(long length) {
     start = Math.max(start, end + length - capacity);

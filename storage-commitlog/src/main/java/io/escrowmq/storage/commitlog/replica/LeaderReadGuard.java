@@ -28,7 +28,8 @@ final class LeaderReadGuard {
   }
 
   /**
-   * Returns a proxy of a store component that checks each call before it starts and after it ends.
+   * Returns a proxy of a store component that checks before each read that this guard is open, and
+   * after the read that this member still leads.
    */
   <T> T checked(Class<T> type, T part) {
     return type.cast(

@@ -11,8 +11,8 @@ import java.util.Set;
 
 /**
  * The consumer positions that a broker reports to retention during one leadership term. After the
- * term, {@link #keptFrom} answers as if no broker were registered, because that broker does not
- * know the changes of later leaders.
+ * term, {@link #keptFrom} answers as if no broker were registered, because the term's broker does
+ * not see the changes made under later leaders.
  */
 record LeaderTermReaders(QueueReaders readers, LeaderReadGuard term, Tables tables)
     implements QueueReaders {

@@ -32,10 +32,10 @@ public record LogChunk(long storeId, long epoch, long from, long to, List<Step> 
   public sealed interface Step {}
 
   /**
-   * Consecutive complete frames in their stored form.
+   * Consecutive complete frames, encoded as in a segment that is not recycled.
    *
-   * @param bytes the frames, from the buffer's position to its limit; a view whose owner must not
-   *     modify the memory. Read it through {@link ByteBuffer#duplicate()}
+   * @param bytes the frames, from the buffer's position to its limit; the underlying memory must
+   *     not be modified. Read the frames through {@link ByteBuffer#duplicate()}
    */
   public record Frames(ByteBuffer bytes) implements Step {}
 

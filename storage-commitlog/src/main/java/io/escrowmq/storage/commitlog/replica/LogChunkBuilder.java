@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups a leader's frames into log chunks. The chunks refer to the ring, and are valid only until
- * their space is released. Confined to the engine thread.
+ * Groups a leader's frames into log chunks. The chunks share the ring buffer's memory, and are
+ * valid only until their space in the ring is released. Confined to the engine thread.
  */
 final class LogChunkBuilder {
 

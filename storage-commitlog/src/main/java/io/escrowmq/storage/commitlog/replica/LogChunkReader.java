@@ -12,8 +12,8 @@ import java.util.List;
 record LogChunkReader(LogSegments segments, FrameReader frames) {
 
   /**
-   * Reads approximately the given number of bytes of frames from a position; the limit is the end
-   * of the log.
+   * Reads whole frames, about {@code wantedBytes} in total, from the log position {@code from};
+   * {@code limit} is the end of the log.
    */
   LogChunk read(long from, long limit, int wantedBytes) {
     List<LogChunk.Step> steps = new ArrayList<>();

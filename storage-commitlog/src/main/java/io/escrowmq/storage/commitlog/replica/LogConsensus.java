@@ -22,9 +22,8 @@ public interface LogConsensus {
   CompletionStage<?> agree(LogChunk chunk);
 
   /**
-   * Returns whether no other member can have been the leader up to this moment. Uses only this
-   * member's clock, without a network call, because it is called for every read and after every
-   * rejected batch.
+   * Returns whether this member is certainly still the leader. Uses only this member's clock,
+   * without a network call, because it is called for every read and after every rejected batch.
    */
   boolean isCurrent();
 

@@ -1,8 +1,8 @@
 package io.escrowmq.storage.commitlog.replica;
 
 /**
- * A durable state of a member, which a snapshot of the consensus log refers to instead of
- * containing data.
+ * Describes a checkpoint of a member's store. A Raft snapshot contains this description instead of
+ * the store's data.
  *
  * @param storeId the random id of the store; 0 if the store has no frames
  * @param entry the last entry in the checkpoint

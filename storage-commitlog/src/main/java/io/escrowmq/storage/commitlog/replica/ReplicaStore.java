@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One member's copy of a replicated commitlog. Every member applies the committed entries; the
- * leader also accepts writes and decides them.
+ * leader also accepts writes and determines their outcomes.
  *
  * <p>{@link #apply}, {@link #lead}, {@link #follow}, {@link #load} and {@link #loaded} are called
  * by the state machine: one thread at a time, in the order of the consensus log. All other methods
@@ -155,7 +155,7 @@ public final class ReplicaStore implements AutoCloseable {
    * and starts where the previous entries ended; every member skips any other chunk. Frames that
    * the log already has from before a restart are not written again. Entries up to that of the last
    * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads;
-   * the frames that this member decided become visible just before their writes complete.
+   * frames that this member created as the leader become visible just before their writes complete.
    *
    * @return false if the entry was skipped
    * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same
@@ -214,8 +214,8 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Makes this member a follower, which rejects new writes. A write in flight completes when its
-   * entry or the first entry of another epoch arrives; after 2.5 s it fails with an unknown
+   * Makes this member a follower, which rejects new writes. A write in flight succeeds if its entry
+   * commits, and fails if an entry of another epoch arrives first, or after 2.5 s with an unknown
    * outcome. Does nothing if the member was not the leader.
    */
   public void follow() {
@@ -268,8 +268,8 @@ public final class ReplicaStore implements AutoCloseable {
 
   /**
    * Records that the log was loaded at least up to the end of another member's checkpoint, so that
-   * the entry after that checkpoint is applied next. The call must be repeated after a restart,
-   * until a local checkpoint has recorded it.
+   * the entry after that checkpoint is applied next. The effect is not durable until the next local
+   * checkpoint; after a restart before then, the call must be repeated.
    */
   public void loaded(ReplicaCheckpoint other) {
     if (other.end() > end()) {
@@ -309,7 +309,7 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Returns reads of this member's current state, regardless of leadership; the leader may be
+   * Returns read access to this member's current state, regardless of leadership; the leader may be
    * ahead.
    */
   public StoreReads reads() {
@@ -394,8 +394,8 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Writes the frames that this member lacks. If requested, returns the decoded frames that the
-   * views lack.
+   * Writes the frames that this member lacks. If {@code decoded} is set, returns the frames that
+   * are not yet applied to the views; otherwise an empty list.
    */
   private List<LogFrame> write(LogChunk chunk, boolean decoded) {
     ReplicaLog log = engine.log();

@@ -32,8 +32,8 @@ final class ReplicatingOutput implements LogOutput {
 
   /**
    * While one group is in flight, a second group is proposed only if the ring holds at least this
-   * many bytes. Each group costs CPU time on every member regardless of its size, and the wait is
-   * no longer than the next group would take.
+   * many bytes. Each group costs CPU time on every member regardless of its size, so a smaller
+   * group waits until the group in flight is committed.
    */
   private static final int MIN_PIPELINED_BYTES = 128 << 10;
 
@@ -75,7 +75,10 @@ final class ReplicatingOutput implements LogOutput {
     propose(chunks.take());
   }
 
-  /** Stops proposing. Returns the position after which no proposal can be committed any more. */
+  /**
+   * Stops proposing. Returns the log position up to which proposals may still be committed; batches
+   * that end after that position will never take effect.
+   */
   long stepDown() {
     leadership = null;
     setInFlight(0);
@@ -116,7 +119,10 @@ final class ReplicatingOutput implements LogOutput {
     return lastEpoch != NONE;
   }
 
-  /** Records that the log was written up to the position. */
+  /**
+   * Records that the log is committed and written up to {@code end}; {@code own} is true if this
+   * member proposed the chunk.
+   */
   void written(long end, boolean own) {
     if (own && end > lostFromPosition) {
       throw new IllegalStateException(

@@ -26,7 +26,7 @@ final class BufferedKeyCursor implements KeyCursor {
   private boolean more = true;
   private long rowsExamined;
 
-  /** Starts a search at the first key that may match. */
+  /** Starts a search at the index key {@code from}; rows older than {@code fromMs} are ignored. */
   BufferedKeyCursor(List<RowBuffer> generations, long hash, long fromMs, byte[] from) {
     this.generations = generations;
     this.hash = hash;
@@ -106,7 +106,10 @@ final class BufferedKeyCursor implements KeyCursor {
     }
   }
 
-  /** Returns the number of leading rows that the rest of the search may still match. */
+  /**
+   * Returns the number of rows, counted from the oldest, that the search has not passed yet. The
+   * rows must be in time order.
+   */
   private int notNewer(RowBuffer rows, int published) {
     int low = 0;
     int high = published;

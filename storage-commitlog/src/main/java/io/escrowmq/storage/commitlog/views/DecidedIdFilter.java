@@ -109,8 +109,8 @@ final class DecidedIdFilter {
   }
 
   /**
-   * Returns the first range from the given one that has a decision, or the number of ranges if none
-   * has.
+   * Returns the first id range, at or after {@code span}, that has a decision in the database;
+   * {@code SPANS} if there is none.
    */
   private static int firstFrom(ViewStore store, int span) {
     int[] found = {SPANS};

@@ -2,8 +2,8 @@ package io.escrowmq.storage.commitlog.views;
 
 /**
  * Writes the changed queues to the database in short steps before a checkpoint, so that the
- * checkpoint itself is short however many queues there are. This has no effect on durability until
- * the database is flushed. Confined to the sequencer.
+ * checkpoint itself is short however many queues there are. The rows become durable only when the
+ * checkpoint flushes the database. Confined to the sequencer.
  */
 final class DirtyQueueWriter {
 
@@ -31,10 +31,11 @@ final class DirtyQueueWriter {
   }
 
   /**
-   * Writes the next few changed queues, if too many are left. All staged changes of the views must
-   * have been published.
+   * Writes {@code QUEUES_PER_STEP} changed queues, if more than that many are left. All staged
+   * changes of the views must have been published.
    *
-   * @return true if few queues are left, or the maximum number of steps is reached
+   * @return true if the checkpoint may start: at most one step's queues are left, or the steps are
+   *     used up
    */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (queues.dirtyCount() <= QUEUES_PER_STEP || stepsLeft == 0) {

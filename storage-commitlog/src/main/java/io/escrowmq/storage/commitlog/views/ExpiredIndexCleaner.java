@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the rows of the queue index and the key index that refer only to deleted messages. A pass
- * starts whenever an eighth of the log has been replaced, and proceeds in bounded steps.
+ * starts when the start of the log has advanced by an eighth of the log's size since the last pass,
+ * and proceeds in bounded steps.
  *
  * <p>The rows are deleted on the caller's thread, not on the engine thread. That is safe across a
  * crash: a queue's minimum offset is raised before its rows are deleted, so any checkpoint that

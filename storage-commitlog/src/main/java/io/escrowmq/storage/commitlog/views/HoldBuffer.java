@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Buffers the live holds that are not in the database yet. Most transactions are decided within
  * milliseconds, so their holds never reach the database and need no deletion. The other holds are
- * written when {@link #MAX_HOLDS} newer ones have arrived, or at the next checkpoint, from which a
- * restart begins.
+ * written when {@link #MAX_HOLDS} newer ones have arrived, or at the next checkpoint, because a
+ * restart replays only the log after the checkpoint.
  *
  * <p>The sequencer stages changes and publishes them in an order that lets a reader, which checks
  * here first and the database second, find every live hold: new holds are added before the database

@@ -12,8 +12,8 @@ import java.util.function.Function;
 
 /**
  * Merges the holds in memory and in the database into one ordered page. The holds in memory must be
- * added first, because holds only move from memory to the database. A hold that is seen in both
- * places counts once, in its in-memory version.
+ * added first, so that a hold that moves to the database meanwhile is not missed. A hold that is
+ * seen in both places counts once, in its in-memory version.
  */
 final class HoldPage {
 

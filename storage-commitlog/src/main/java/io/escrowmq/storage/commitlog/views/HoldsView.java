@@ -186,7 +186,10 @@ public final class HoldsView {
         });
   }
 
-  /** Returns whether the decision has expired, although it is still stored. */
+  /**
+   * Returns whether the decision has expired. An expired decision stays stored until retention
+   * deletes it.
+   */
   public boolean isExpired(HoldDecision decision) {
     return decision.decidedAtMs() < expiredBeforeMs;
   }

@@ -28,7 +28,7 @@ final class IndexBlock {
   private final long start;
   private final long[] words;
 
-  /** The number of the span that covers each offset. */
+  /** For each offset in the block, the index of the span that covers the offset. */
   private final byte[] spanOf;
 
   private IndexBlock(long start, long[] words, byte[] spanOf) {
@@ -74,7 +74,7 @@ final class IndexBlock {
     return spanOf;
   }
 
-  /** Encodes the spans of the block's first offsets. */
+  /** Encodes the spans that cover the block's first {@code count} offsets. */
   byte[] encode(int count) {
     int spans = spansBefore(count);
     boolean singles = spans == count;

@@ -3,8 +3,9 @@ package io.escrowmq.storage.commitlog.views;
 /**
  * The location of a visible message.
  *
- * @param body the message, or the envelope of its record batch
- * @param position the message's address, unique in the store
+ * @param body the location of the message's bytes, or of its record batch's envelope
+ * @param position the log position of the record that made the message visible, plus the message's
+ *     index in a record batch; unique in the store
  * @param batchEntries the number of entries of the message's record batch; 0 for a single message
  */
 public record IndexEntry(BodyRef body, long position, long storeTimeMs, int batchEntries) {

@@ -111,7 +111,10 @@ public final class KeyIndex {
     }
   }
 
-  /** Stages the keys of a message, for {@link RowBuffer#publish()}. */
+  /**
+   * Buffers the key hashes of a message, which searches see after {@link RowBuffer#publish()}. If
+   * the buffer is full, the hashes go to {@code rows} instead.
+   */
   void stage(ViewEffect.Visible visible, RowSink rows) {
     if (visible.storeTimeMs() < latestMs) {
       buffered.current().markUnsorted();

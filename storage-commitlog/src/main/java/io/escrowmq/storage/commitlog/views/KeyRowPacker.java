@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes buffered keys as {@linkplain KeyRowFormat#PACKED packed rows}, which costs the database
  * one insertion for many keys. A search relies on rows that do not overlap in time, so a key is
- * packed only if it is not older than any key packed before. Only restored messages can be older.
- * One instance per buffer; not thread-safe.
+ * packed only if it is not older than any key packed before. Only the keys of messages restored
+ * from another store can be older. One instance per buffer; not thread-safe.
  */
 final class KeyRowPacker {
 
@@ -42,8 +42,8 @@ final class KeyRowPacker {
   }
 
   /**
-   * Packs the keys, and returns the buffer rows that could not be packed. The rows of earlier calls
-   * must be in the database.
+   * Packs the keys, and returns the indexes in {@code keys} of those that could not be packed. The
+   * packed rows of earlier calls must already be in the database.
    */
   static BitSet pack(ViewStore store, RowBuffer keys, RowSink sink) {
     return new KeyRowPacker(store, keys, sink).packAll();

@@ -36,7 +36,10 @@ public final class QueueState {
   private enum CheckpointState {
     /** The queue has changes that are not in the database. */
     DIRTY,
-    /** The queue was dirty before the last checkpoint. */
+    /**
+     * The database has all changes, but the queue was changed or loaded too recently to count as
+     * idle.
+     */
     IN_DATABASE,
     /** Nothing changed between the last two checkpoints. */
     IDLE
@@ -58,8 +61,8 @@ public final class QueueState {
   }
 
   /**
-   * Returns the number that identifies the queue in keys and records: the position of its first
-   * record.
+   * Returns the number that identifies the queue in keys and records: the log position of the
+   * queue's first record.
    */
   public long uid() {
     return uid;
@@ -129,7 +132,10 @@ public final class QueueState {
     stagedMax = newMax;
   }
 
-  /** Raises the minimum offset, at most to the maximum; never lowers it. */
+  /**
+   * Raises the staged minimum offset to {@code newMin}, but not above the queue's maximum offset;
+   * never lowers the minimum.
+   */
   void stageMin(long newMin) {
     stagedMin = Math.max(stagedMin, Math.min(newMin, stagedMax));
   }
@@ -172,7 +178,7 @@ public final class QueueState {
   }
 
   /**
-   * Returns whether the database has the complete state, and no decided change is waiting to be
+   * Returns whether the database has the complete state, and no assigned offset is waiting to be
    * staged.
    */
   boolean isStored() {
@@ -190,7 +196,10 @@ public final class QueueState {
     min = stagedMin;
   }
 
-  /** Returns the published tail block if it covers the offset. Check the bounds first. */
+  /**
+   * Returns the published tail block if it covers the offset, or null. The caller must first check
+   * that the offset is within {@code bounds()}.
+   */
   @Nullable IndexBlock tailWith(long offset) {
     IndexBlock block = tail;
     return block != null && offset >= block.start() ? block : null;

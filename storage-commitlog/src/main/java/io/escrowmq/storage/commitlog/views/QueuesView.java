@@ -28,7 +28,10 @@ public final class QueuesView {
   /** The estimated heap size of a cached queue, excluding its index entries. */
   private static final long QUEUE_BYTES = 400;
 
-  /** Cached queues may use the heap size divided by this number before a checkpoint evicts them. */
+  /**
+   * Once the cached queues exceed the heap size divided by this number, a checkpoint is requested,
+   * which evicts them.
+   */
   private static final int HEAP_DIVISOR = 8;
 
   /**
@@ -129,8 +132,8 @@ public final class QueuesView {
   }
 
   /**
-   * Returns the first visible offset whose address is at or after the log position; the maximum
-   * offset if there is none.
+   * Returns the first visible offset whose message has this log position or a later one; the
+   * maximum offset if there is none.
    */
   long firstAtOrAfter(QueueState queue, long position) {
     return firstFrom(queue, position, (block, offset) -> block.get(offset).position());
@@ -264,7 +267,10 @@ public final class QueuesView {
     }
   }
 
-  /** Adds the rows and incomplete blocks of all queues that changed since the last checkpoint. */
+  /**
+   * Adds the bounds and the incomplete index block of each queue that changed since the last
+   * checkpoint to the write batch.
+   */
   void checkpoint(ViewWriteBatch viewWriteBatch) {
     writeDirty(dirty.size(), viewWriteBatch);
     dirty = new ArrayList<>();
@@ -275,7 +281,10 @@ public final class QueuesView {
     return dirty.size();
   }
 
-  /** Adds the rows and incomplete blocks of the queues that have been dirty for longest. */
+  /**
+   * Like {@code checkpoint}, but only for the {@code count} queues that have been dirty for
+   * longest.
+   */
   void writeDirty(int count, ViewWriteBatch viewWriteBatch) {
     List<QueueState> oldest = dirty.subList(0, count);
     for (QueueState queue : oldest) {
@@ -289,7 +298,7 @@ public final class QueuesView {
       }
       queue.makeClean();
       if (viewWriteBatch.sizeBytes() > MAX_CHECKPOINT_BATCH_BYTES) {
-        // Only the following flush makes the rows durable, so they need not be written as one
+        // Only the checkpoint's flush makes the rows durable, so they need not be written as one
         // batch.
         viewWriteBatch.write();
       }

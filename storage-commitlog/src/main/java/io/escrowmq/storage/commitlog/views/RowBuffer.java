@@ -123,7 +123,7 @@ final class RowBuffer {
     return chunks[row >> CHUNK_BITS][word * CHUNK + (row & CHUNK - 1)];
   }
 
-  /** Changes one column of a row. Sequencer only. */
+  /** Sets the column {@code word} of a row to {@code number}. Sequencer only. */
   void set(int row, int word, long number) {
     chunks[row >> CHUNK_BITS][word * CHUNK + (row & CHUNK - 1)] = number;
   }

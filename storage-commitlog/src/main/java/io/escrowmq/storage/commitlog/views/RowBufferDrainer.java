@@ -9,15 +9,16 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves buffered keys and decisions from memory to the database, which takes a second for a few
- * hundred thousand rows, unless many keys are packed into one row. Most rows are moved in the
- * background before a checkpoint, so that the checkpoint itself is short. This has no effect on
- * durability until the database is flushed. Confined to the sequencer, except for the worker
- * thread.
+ * Moves buffered index keys and hold decisions from memory to the database. A few hundred thousand
+ * rows can take a second, so most rows are moved in the background before a checkpoint, which keeps
+ * the checkpoint itself short. The rows become durable only when the checkpoint flushes the
+ * database. Confined to the sequencer, except for the worker thread.
  */
 final class RowBufferDrainer implements AutoCloseable {
 
-  /** The number of rows that may be left for the checkpoint itself, which takes about 10 ms. */
+  /**
+   * The number of rows that may be left for the checkpoint to write; this many take about 10 ms.
+   */
   private static final int MAX_CHECKPOINT_ROWS = 8192;
 
   /**
@@ -68,7 +69,8 @@ final class RowBufferDrainer implements AutoCloseable {
    * Starts or continues moving the buffered rows. All staged changes of the views must have been
    * published.
    *
-   * @return true if few rows are left, or the maximum number of rounds is reached
+   * @return true if the checkpoint may start: at most {@code MAX_CHECKPOINT_ROWS} rows are left, or
+   *     the rounds are used up
    */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (running != null) {
@@ -128,7 +130,7 @@ final class RowBufferDrainer implements AutoCloseable {
     }
   }
 
-  /** Waits for the running round. */
+  /** Waits for the background round, if one is running, and drops the buffers that it wrote. */
   private void finish(ViewWriteBatch viewWriteBatch) {
     Future<?> begun = running;
     if (begun == null) {

@@ -57,8 +57,8 @@ final class RowGenerations {
   }
 
   /**
-   * Returns the current generation and, if there is one, the generation that is being flushed.
-   * Their rows stay readable even after they are flushed.
+   * Returns the current generation and, if there is one, the generation that is being flushed. The
+   * returned buffers stay readable even after their rows are flushed.
    */
   List<RowBuffer> both() {
     // With the opposite read order, a row that is sealed between the two reads could be missed.

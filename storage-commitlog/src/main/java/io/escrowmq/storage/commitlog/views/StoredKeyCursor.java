@@ -6,7 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the keys with one hash in the database's rows of one format, day by day. */
+/**
+ * Iterates over the key index entries that have a given hash, newest day first. Reads only the
+ * database rows of one {@code KeyRowFormat}.
+ */
 final class StoredKeyCursor implements KeyCursor {
 
   /**
@@ -30,7 +33,9 @@ final class StoredKeyCursor implements KeyCursor {
   /** The row key at which the scan of the current day continues; null at the start of a day. */
   private byte @Nullable [] resumeAt;
 
-  /** Starts a search at the first key that may match. */
+  /**
+   * Starts a search at the index key {@code from}; entries older than {@code fromMs} are ignored.
+   */
   StoredKeyCursor(ViewStore store, KeyRowFormat format, long hash, long fromMs, byte[] from) {
     this.store = store;
     this.format = format;

@@ -10,7 +10,8 @@ import java.util.Optional;
 public sealed interface ViewEffect {
 
   /**
-   * A message or a record batch becomes visible; the position is its address.
+   * A message or a record batch becomes visible; {@code position} is the log position of the append
+   * or release record.
    *
    * @param batchEntries the number of entries of a record batch; 0 for a single message
    */
@@ -66,7 +67,10 @@ public sealed interface ViewEffect {
   record DecisionRestored(HoldId id, HoldDecision decision, Optional<HoldDecision> replacedDecision)
       implements ViewEffect {}
 
-  /** The body of a visible message has moved. */
+  /**
+   * Retention has copied the body of a visible message from an expiring segment to the end of the
+   * log.
+   */
   record BodyMoved(QueueState queue, long offset, long fromPosition, BodyRef body)
       implements ViewEffect {}
 

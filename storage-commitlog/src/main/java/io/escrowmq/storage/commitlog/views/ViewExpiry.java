@@ -66,8 +66,8 @@ public final class ViewExpiry {
   }
 
   /**
-   * Returns, for each queue with messages before the position, the first offset at or after the
-   * position.
+   * Returns, for each queue with messages before the log position, the minimum offset that the
+   * queue has once those messages are deleted.
    */
   public Map<QueueId, Long> minOffsetsAt(long position) {
     Map<QueueId, Long> minimums = new HashMap<>();
@@ -98,7 +98,8 @@ public final class ViewExpiry {
   }
 
   /**
-   * Drops the rows that refer to earlier log positions. Publishes immediately.
+   * Drops the rows of released bodies that lie before the log position, and the days of the key
+   * index that end before {@code firstTimeMs}. Publishes immediately.
    *
    * @param firstTimeMs the store time of the first remaining frame
    */

@@ -133,8 +133,8 @@ public final class ViewStore implements AutoCloseable {
       table.setFilterPolicy(bloom);
     }
     if (CACHE_BYTES < FULL_CACHE_BYTES) {
-      // With a reduced cache, partition the indexes and filters so that they are paged through the
-      // cache. Their total size grows with the backlog.
+      // The indexes and filters grow with the backlog. If a small heap has reduced the block cache,
+      // partition them so that they are paged through that cache.
       table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     ColumnFamilyOptions options =
@@ -238,7 +238,7 @@ public final class ViewStore implements AutoCloseable {
     return new ViewWriteBatch(this);
   }
 
-  /** Applies a batch of {@link io.escrowmq.rocksdb.files.BatchBuffer}. */
+  /** Applies a write batch that {@link io.escrowmq.rocksdb.files.BatchBuffer} has serialized. */
   void write(byte[] serialized) {
     try (Access _ = families.enter();
         WriteBatch batch = new WriteBatch(serialized)) {
@@ -279,7 +279,8 @@ public final class ViewStore implements AutoCloseable {
   }
 
   /**
-   * Throws if a background flush has failed, after which nothing can be applied. For one thread.
+   * Throws if a failed background flush has made the database reject writes. Always call this
+   * method from the same thread.
    */
   public void checkWritable() {
     long errors = backgroundErrors();

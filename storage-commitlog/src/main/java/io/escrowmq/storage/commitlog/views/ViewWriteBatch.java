@@ -21,7 +21,7 @@ final class ViewWriteBatch implements RowSink {
     batch.delete(store.idOf(family), key);
   }
 
-  /** Deletes all keys from the first (inclusive) to the second (exclusive). */
+  /** Deletes the keys between {@code from} (inclusive) and {@code to} (exclusive). */
   void deleteRange(ViewFamily family, byte[] from, byte[] to) {
     batch.deleteRange(store.idOf(family), from, to);
   }

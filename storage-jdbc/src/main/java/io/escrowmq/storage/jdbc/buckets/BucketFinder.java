@@ -27,7 +27,10 @@ public final class BucketFinder {
     this.bucketRegistry = bucketRegistry;
   }
 
-  /** Returns the bucket that contains the offset, or the last known bucket before it. */
+  /**
+   * Returns the bucket of the nearest known offset at or below the given one. The wanted message is
+   * in that bucket or a later one.
+   */
   public Optional<JdbcBucket> of(QueueId queue, long offset) {
     List<JdbcBucket> all = bucketRegistry.all();
     if (all.size() == 1) {

@@ -7,7 +7,7 @@ import io.escrowmq.spi.storage.RetentionPolicy;
  * that retention does not keep much more than it should, and large enough that there are at most a
  * few dozen buckets.
  *
- * @param bucketBytes the configured size of a bucket's messages
+ * @param bucketBytes the configured total size of the messages in one bucket
  * @param policy the retention policy
  */
 public record BucketLimits(long bucketBytes, RetentionPolicy policy) {

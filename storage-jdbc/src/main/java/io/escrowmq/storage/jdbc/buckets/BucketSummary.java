@@ -26,7 +26,9 @@ public record BucketSummary(
 
   private static final long PAGE = 100_000;
 
-  /** Counts one page at a time, so that no statement runs for long. */
+  /**
+   * Summarizes a bucket with one query per 100,000 positions, so that no statement runs for long.
+   */
   public static BucketSummary read(ReaderPool readerPool, JdbcBucket bucket, long deletions) {
     Sums sums = new Sums();
     long[] ends =

@@ -8,8 +8,8 @@ package io.escrowmq.storage.jdbc.buckets;
 public record JdbcBucket(int no, long first, long end) {
 
   /**
-   * The number of positions in each bucket after the first, which exceeds the number of messages
-   * that it will ever hold.
+   * The number of positions that each bucket except the first covers; more than a bucket will ever
+   * use.
    */
   static final long SPAN = 100_000_000_000L;
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens connections outside the pool, to a shard if several servers share the database. The first
- * connection determines the dialect. Thread-safe.
+ * Opens unpooled connections. If several servers share the database, a factory can be bound to one
+ * shard's schema. The first connection determines the dialect. Thread-safe.
  */
 public final class ConnectionFactory {
 
@@ -106,9 +106,10 @@ public final class ConnectionFactory {
   }
 
   /**
-   * Verifies that the shard, if there is one, has not been leased to another server since.
+   * Verifies that this server still holds the lease of the shard, if the factory is bound to a
+   * shard.
    *
-   * @throws StoreTakenOverException if it has
+   * @throws StoreTakenOverException if the lease is no longer valid
    */
   public void requireLease(Handle handle) throws SQLException {
     if (shard.isPresent()) {
@@ -118,8 +119,8 @@ public final class ConnectionFactory {
 
   /**
    * Connects, and retries while the database refuses connections or accepts them slowly, as it does
-   * when it starts together with this server. The timeout is the same as for acquiring the store,
-   * and longer if the database reports that it is recovering.
+   * when it starts together with this server. The timeout is the option {@code own-timeout-ms}, or
+   * ten minutes if the database reports that it is recovering.
    *
    * @throws SQLException the last failure after the timeout, or a failure that retrying cannot fix
    */
@@ -146,8 +147,8 @@ public final class ConnectionFactory {
   }
 
   /**
-   * Opens a dedicated connection for a role. The database shows the role's name to its
-   * administrator.
+   * Opens a dedicated connection. {@code role} is the connection's purpose, such as {@code reader},
+   * and appears in the database's list of sessions.
    */
   public Handle open(String role) throws SQLException {
     return openWith(driver.properties(options, role));

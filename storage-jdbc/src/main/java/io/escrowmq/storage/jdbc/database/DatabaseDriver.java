@@ -24,7 +24,8 @@ sealed interface DatabaseDriver permits PostgresDriver, MariaDbDriver, H2Driver 
   }
 
   /**
-   * Returns the URLs to try in order; only one if the driver itself chooses among several hosts.
+   * Returns one URL per host, to be tried in order; or the unchanged URL if the JDBC driver itself
+   * chooses among the hosts.
    */
   default List<String> hosts(JdbcUrl url) {
     return List.of(url.text());

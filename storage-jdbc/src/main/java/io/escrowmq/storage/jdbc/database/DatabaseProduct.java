@@ -82,8 +82,8 @@ public record DatabaseProduct(Kind kind, String version) {
   }
 
   /**
-   * Whether the server is a Galera node. A server that was built without Galera has no such
-   * variable.
+   * Whether the server is a Galera node. A server that was built without Galera lacks the variable
+   * {@code wsrep_on}.
    */
   static boolean isGaleraNode(Handle handle) {
     return handle

@@ -9,8 +9,8 @@ import javax.sql.DataSource;
 
 /**
  * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so
- * this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds remedies to its
- * login errors.
+ * this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds advice on the
+ * fix to that driver's login errors.
  */
 public final class DriverConnections {
 

@@ -12,8 +12,8 @@ import org.jdbi.v3.core.statement.PreparedBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * H2 2.x, for development. An H2 commit only reaches memory, so a checkpoint after each group
- * writes it to the file ({@code written}) or also syncs the file ({@code durable}).
+ * H2 2.x, for development. An H2 commit only reaches memory, so each group commit is followed by an
+ * H2 checkpoint, which writes the file and, for a durable write, also syncs the file.
  */
 record H2Dialect() implements SqlDialect {
 

@@ -27,7 +27,7 @@ public sealed interface IntakeDialect {
   boolean supportsNotifications();
 
   /**
-   * Returns the open transactions that may have inserted into a table, under names that are never
+   * Returns the open transactions that may have inserted into a table, as ids that are never
    * reused. Empty if the database does not provide this information.
    */
   default Optional<Set<String>> writers(Handle handle, String table) {
@@ -36,7 +36,8 @@ public sealed interface IntakeDialect {
 
   /**
    * Returns an SQL expression for the reason why a row is too long to be a message, which yields an
-   * empty string for a valid row. It covers only columns that the tables themselves do not limit.
+   * empty string for a valid row. The expression checks only the columns whose length the table
+   * definition does not limit.
    */
   String defect();
 
@@ -49,7 +50,7 @@ public sealed interface IntakeDialect {
   /**
    * Returns the privileges that the session lacks, if any.
    *
-   * @param table maps a suffix to the name of a table
+   * @param table maps the suffix after {@code escrow_intake} to the name of a table
    */
   Optional<String> missingPrivileges(Handle handle, UnaryOperator<String> table);
 
@@ -82,7 +83,8 @@ public sealed interface IntakeDialect {
         "topic, body, message_keys, tags, properties, ordering_key, deliver_at_ms";
 
     /**
-     * Finds roles that may insert into the other columns, except the owner and this server's role.
+     * Finds roles, other than the table's owner and this server's role, that may insert into the
+     * columns that the database should fill in.
      */
     private static final String EXCESS_PRIVILEGES =
         "select distinct case grantee when 0 then 'public' else grantee::regrole::text end from"
@@ -114,7 +116,10 @@ public sealed interface IntakeDialect {
     /** Checks for an index that only earlier versions used, and that slows down each insert. */
     private static final String OLD_INDEX = "select to_regclass(cast(? as text)) is not null";
 
-    /** Checks whether the functions exist and are older than those of this version's script. */
+    /**
+     * Returns true if an intake function is older than this server's script, judging by the
+     * function's SQL comment; no row if the function is missing.
+     */
     private static final String OLD_FUNCTIONS =
         "select coalesce(obj_description(oid, 'pg_proc'), '') <> 'EscrowMQ intake, functions 2' from"
             + " pg_proc where oid = to_regprocedure(?)";
@@ -131,9 +136,9 @@ public sealed interface IntakeDialect {
 
     /**
      * Returns the transactions that hold the table's insert lock, or empty in two cases. First, a
-     * prepared (XA) transaction may have lost its name, which happens on old PostgreSQL versions
-     * and after a restart. Second, sessions may cache ids in advance, so that the lock does not
-     * show which ids can still appear.
+     * prepared (XA) transaction may have lost its virtual transaction id, which happens on old
+     * PostgreSQL versions and after a restart. Second, sessions may cache ids in advance, so that
+     * the lock does not show which ids can still appear.
      */
     @Override
     public Optional<Set<String>> writers(Handle handle, String table) {
@@ -253,9 +258,10 @@ public sealed interface IntakeDialect {
   }
 
   /**
-   * Reports a sequence whose values are cached by each connection. YugabyteDB uses the larger of
-   * the script's cache size and the flag {@code ysql_sequence_cache_minval}, which is 100 by
-   * default (source: its page on {@code CREATE SEQUENCE}).
+   * Returns a warning if each connection caches values of the id sequence, which can reorder rows.
+   * YugabyteDB uses the larger of the script's cache size and the flag {@code
+   * ysql_sequence_cache_minval}, which is 100 by default (source: its page on {@code CREATE
+   * SEQUENCE}).
    */
   private static List<String> sequenceAdvice(Handle handle, String intake) {
     return handle

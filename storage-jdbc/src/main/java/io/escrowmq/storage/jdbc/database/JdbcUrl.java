@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * A JDBC URL, split from its parameters. Drivers repeat the URL in errors and logs, and the
  * parameters may include a password, so drivers get the parameters separately. A URL with a
- * password in any other place is rejected without quoting any part of it.
+ * password outside the parameters is rejected, with an error that does not quote the URL.
  *
  * @param text the URL without the parts that may be secret; safe to show
  * @param parameters the remaining parameters, as the driver would parse them
@@ -140,7 +140,7 @@ public record JdbcUrl(
     try {
       return URLDecoder.decode(value, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      // Includes neither the value nor the cause, whose message repeats part of the value.
+      // The value may be a password, so omit it, and also the cause, which quotes part of it.
       throw new IllegalArgumentException(
           "a parameter of the database's URL has an invalid percent-encoding: write %25 for"
               + " a literal %");
@@ -149,8 +149,8 @@ public record JdbcUrl(
 
   /**
    * Parses an H2 URL. The settings stay in the URL, because H2 reports invalid settings only there.
-   * The password and all settings after it become separate parameters, because those may be the
-   * rest of a password that contains a semicolon.
+   * The password and all settings after it become separate parameters, because the later settings
+   * may be the rest of a password that contains a semicolon.
    */
   private static JdbcUrl ofH2(String url) {
     List<String> settings = settings(url);

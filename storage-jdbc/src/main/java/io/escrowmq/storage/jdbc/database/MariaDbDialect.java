@@ -27,8 +27,8 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
 
   /**
    * A Galera node applies the commits of other nodes with a delay, so each transaction waits until
-   * the node has applied all acknowledged commits (1 for reads, 2 for updates and deletes, 4 for
-   * inserts).
+   * the node has applied all acknowledged commits (7 is a bit mask: 1 for reads, 2 for updates and
+   * deletes, 4 for inserts).
    */
   private static final String SYNC_WAIT = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
 

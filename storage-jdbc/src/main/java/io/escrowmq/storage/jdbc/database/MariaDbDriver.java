@@ -40,8 +40,8 @@ record MariaDbDriver() implements DatabaseDriver {
   }
 
   /**
-   * Returns one URL per host. The driver would accept any host that responds, and one of several
-   * hosts may be a replica with stale data.
+   * Returns one URL per host. Given all hosts, the JDBC driver would accept any host that responds,
+   * even a replica with stale data.
    */
   @Override
   public List<String> hosts(JdbcUrl all) {

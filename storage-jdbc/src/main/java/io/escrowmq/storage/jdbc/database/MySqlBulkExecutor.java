@@ -130,8 +130,9 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
   }
 
   /**
-   * Replaces each parameter with an expression that selects the value by the key. Unlike a join
-   * with a table of values, this leaves no join order to the optimizer.
+   * Replaces each parameter with an expression of the form {@code case key when ... then ...},
+   * which picks each row's value. Unlike a join with a table of values, this leaves no join order
+   * to the optimizer.
    *
    * @param start the statement without its condition
    * @param rows the values of the parameters, and then the key

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * MySQL 8.0.17 and later with InnoDB, and the distributed databases with its SQL: TiDB and
  * OceanBase. All three get the same tables and statements, which need no auto-increment, gap locks,
- * shared locks or foreign keys. They differ in session settings and in how a store is owned.
+ * shared locks or foreign keys. They differ in session settings and in whether a session lock can
+ * exclude other servers from the store.
  */
 final class MySqlDialect extends MySqlFamilyDialect {
 
@@ -36,8 +37,8 @@ final class MySqlDialect extends MySqlFamilyDialect {
 
   /**
    * Uses {@code order by} instead of {@code max} to avoid a bug in MySQL 8.0.33. When a prepared
-   * statement is executed again, a condition on a derived table with an aggregate accepts the
-   * number of the first execution and rejects the current number.
+   * statement is executed again, a condition on a derived table with an aggregate still matches the
+   * group number of the first execution instead of the current one.
    */
   @Override
   public String nextGroupNumber() {
@@ -126,7 +127,7 @@ final class MySqlDialect extends MySqlFamilyDialect {
     // MySQL has no timeout just for idle transactions. A healthy writer is not affected, because it
     // sends a statement every second.
     handle.execute("set wait_timeout = 15");
-    // OceanBase bounds the wait for a lock by its timeout for statements, 10 s by default.
+    // Limit lock waits to 10 s. On OceanBase, the default statement timeout already does that.
     if (product.kind() != DatabaseProduct.Kind.OCEANBASE) {
       handle.execute("set innodb_lock_wait_timeout = 10");
     }

@@ -11,7 +11,8 @@ import org.jdbi.v3.core.Handle;
  * The settings of a MySQL server that decide whether a store is safe on it. TiDB and OceanBase
  * report some of the same names, but only for compatibility, so their values prove nothing.
  *
- * @param values by lower-case name, in upper case; a variable that the server lacks is absent
+ * @param values maps each variable's lower-case name to its upper-case value; a variable that the
+ *     server lacks is absent
  */
 record MySqlSettings(Map<String, String> values) {
 

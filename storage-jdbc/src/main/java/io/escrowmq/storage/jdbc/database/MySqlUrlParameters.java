@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 
 /**
  * Translates the parameters of a {@code jdbc:mysql:} URL, which are written for MySQL Connector/J,
- * into those of MariaDB Connector/J. That driver ignores unknown parameters, so they are reported
- * here, and refused if they concern security. Names are compared without case, as that driver does.
- * Not thread-safe.
+ * into those of MariaDB Connector/J. The MariaDB driver ignores unknown parameters, so this class
+ * reports them, and refuses those that concern security. Names are case-insensitive, as in the
+ * MariaDB driver. Not thread-safe.
  */
 final class MySqlUrlParameters {
 
@@ -40,8 +40,9 @@ final class MySqlUrlParameters {
           "clientcertificatekeystoretype", "keyStoreType");
 
   /**
-   * The parameters that cannot change a result. The engine has no date or time columns and reads no
-   * metadata, and it reconnects, batches and caches statements by itself.
+   * The parameters that are accepted without a warning, because they make no difference to the
+   * engine. The engine has no date or time columns and reads no metadata, and it reconnects,
+   * batches and caches statements by itself.
    */
   private static final Set<String> WITHOUT_EFFECT =
       names(
@@ -129,8 +130,8 @@ final class MySqlUrlParameters {
    * Returns the parameters for the driver.
    *
    * @param given the names and values, in the order and spelling of the URL
-   * @throws IllegalArgumentException if a security parameter cannot be honored; the message has no
-   *     value
+   * @throws IllegalArgumentException if a security parameter cannot be honored; the message omits
+   *     the parameter's value
    */
   static MySqlUrlVariants translate(Map<String, String> given) {
     MySqlUrlParameters parameters = new MySqlUrlParameters();

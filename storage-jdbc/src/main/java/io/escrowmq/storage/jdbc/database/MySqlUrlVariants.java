@@ -7,8 +7,8 @@ import java.util.Map;
  * The driver's parameters for a {@code jdbc:mysql:} URL, by database product.
  *
  * @param forMySql the parameters as MySQL Connector/J reads them
- * @param forMariaDb the parameters as in a {@code jdbc:mariadb:} URL, which is how earlier releases
- *     read them, with the TLS mode raised if the URL requires that
+ * @param forMariaDb the parameters as in a {@code jdbc:mariadb:} URL, for compatibility with
+ *     earlier releases; the TLS mode is raised if the URL asks for a stricter one
  * @param problems describes each parameter that has no effect, without its value
  */
 public record MySqlUrlVariants(

@@ -117,7 +117,7 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   public void beginSnapshot(Handle handle) throws SQLException {
     String kind = "isolation level serializable, read only, deferrable";
     if (product == DatabaseProduct.Kind.COCKROACHDB) {
-      // Reading the newest group moves the timestamp past all acknowledged commits.
+      // Also read the newest mq_group row, which moves the timestamp past all acknowledged commits.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
           SerializationRetrier.withRetries(() -> handle.select(now).mapTo(BigDecimal.class).one());

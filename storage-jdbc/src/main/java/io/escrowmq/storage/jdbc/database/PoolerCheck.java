@@ -18,8 +18,8 @@ public final class PoolerCheck {
   private PoolerCheck() {}
 
   /**
-   * Checks that each connection keeps its own database session. Opens a second connection only if
-   * there is a proxy.
+   * Checks that each connection keeps its own database session. Opens a second connection for the
+   * check only if the first connection goes through a pooler.
    *
    * @param handle a connection that is not in a transaction
    * @throws StorageException.Unavailable if a pooler does not keep sessions
@@ -30,8 +30,8 @@ public final class PoolerCheck {
         || DatabaseProduct.of(handle).kind() != DatabaseProduct.Kind.POSTGRESQL) {
       return;
     }
-    // Different process ids reveal a pooler, which reports ids of its own to clients so that it can
-    // route cancel requests.
+    // A pooler gives clients process ids of its own, to route cancel requests. So there is a pooler
+    // if the driver's process id differs from the one that the database reports.
     if (handle.getConnection().unwrap(PGConnection.class).getBackendPID() != session(handle)) {
       try (Handle other = connectionFactory.open("schema")) {
         requireSessions(() -> session(handle), () -> session(other));

@@ -14,8 +14,8 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. A few rows are sent as arrays, one parameter per column. Many rows are
- * sent with {@code copy}, which takes one more round trip but half the time per row.
+ * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 32 or more
+ * rows use {@code copy}, which takes one more round trip but half the time per row.
  */
 record PostgresDialect() implements SqlDialect {
 

@@ -64,8 +64,9 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
   }
 
   /**
-   * Runs a read on a separate connection if the pool has none at all. After an outage the pool
-   * backs off for longer and longer, and the database may have recovered long before.
+   * Runs a read on an unpooled connection if the pool has no connections at all. During an outage
+   * the pool waits longer and longer between attempts to reconnect, so the database may be back
+   * well before the pool notices.
    */
   private <T> T readUnpooled(
       HandleCallback<T, SQLException> read, SQLTransientConnectionException cause) {

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the tables, which are created and upgraded either by the server or by an administrator who
- * runs the same scripts. The version comes only from the table {@code mq_schema}.
+ * Checks the version of the engine's SQL tables, which are created and upgraded either by the
+ * server or by an administrator who runs the same scripts. The version comes from {@code mq_schema}
+ * or {@code mq_cluster}, never from Flyway's history.
  */
 public final class SchemaManager {
 

@@ -15,8 +15,8 @@ public final class SchemaNames {
   }
 
   /**
-   * Returns the name in double quotes. Rejects a name that is longer than 51 characters or has
-   * unusual characters.
+   * Returns the name in double quotes. Rejects a name that is longer than 51 characters or is not
+   * an ASCII letter or underscore followed by letters, digits, {@code _}, {@code $} or {@code -}.
    */
   public static String quoted(String name) {
     if (!PLAIN.matcher(name).matches()) {

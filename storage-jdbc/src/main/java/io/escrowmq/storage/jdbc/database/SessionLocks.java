@@ -4,8 +4,8 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Locks on a connection's schema. They last as long as the session, and exclude all clients that
- * can write to that schema. Stateless.
+ * Locks on a connection's schema. A lock lasts as long as the session, and is visible to every
+ * client that can write to that schema. Stateless.
  */
 public sealed interface SessionLocks {
 
@@ -112,7 +112,10 @@ public sealed interface SessionLocks {
     }
   }
 
-  /** The lock file of an embedded database already excludes all other servers. */
+  /**
+   * Locks that always succeed, because the lock file of an embedded database already excludes all
+   * other servers.
+   */
   record Embedded() implements SessionLocks {
 
     @Override

@@ -45,7 +45,7 @@ public sealed interface SqlDialect
   }
 
   /**
-   * Returns a statement that deletes at most so many of the rows that meet the condition.
+   * Returns a statement that deletes at most {@code rows} of the rows that meet the condition.
    *
    * @param key the columns of the table's primary key
    */
@@ -117,7 +117,10 @@ public sealed interface SqlDialect
     return Optional.empty();
   }
 
-  /** Begins a transaction whose commit need not reach the disk, if the database supports that. */
+  /**
+   * Lets the current transaction commit without waiting for the disk, if the database supports
+   * that.
+   */
   default void relaxDurability(Handle handle) {}
 
   /** Makes a commit as durable as requested if the commit alone did not. */

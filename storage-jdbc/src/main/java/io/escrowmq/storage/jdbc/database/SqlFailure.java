@@ -126,7 +126,10 @@ public enum SqlFailure {
     return REFUSED;
   }
 
-  /** Whether the transaction was rolled back because of another one, without a long wait. */
+  /**
+   * Whether the transaction was rolled back for a serialization failure or a deadlock, as opposed
+   * to a timeout.
+   */
   static boolean isSerializationFailure(Exception failure) {
     if (of(failure) != RETRY) {
       return false;

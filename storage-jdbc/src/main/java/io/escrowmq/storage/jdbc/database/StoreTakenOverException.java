@@ -2,10 +2,7 @@ package io.escrowmq.storage.jdbc.database;
 
 import java.sql.SQLException;
 
-/**
- * Signals that the database is not in the state in which its owner left it, because another server
- * now owns the store.
- */
+/** Signals that another server holds the store's lock or lease, or has written to the store. */
 public final class StoreTakenOverException extends SQLException {
 
   private static final long serialVersionUID = 1L;

@@ -15,7 +15,7 @@ public record CommitMark(long group, long position, long version, long storeMs) 
   public static final CommitMark NONE = new CommitMark(0, 0, 0, 0);
 
   /**
-   * Whether a store whose newest commit is {@code newest} has lost this commit. Lower counters
+   * Whether this commit is missing from a store whose last commit is {@code newest}. Lower counters
    * alone do not prove a loss: if {@code newest} has a later store time, the loss has already been
    * recorded, or the store is a different one.
    */

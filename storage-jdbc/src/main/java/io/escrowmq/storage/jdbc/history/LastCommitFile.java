@@ -34,7 +34,7 @@ public final class LastCommitFile {
   private CommitMark written = CommitMark.NONE;
   private boolean warned;
 
-  /** A commit, and the ends that the queues had at that commit or shortly after it. */
+  /** A commit, and the end offsets that the queues had at that commit or shortly after it. */
   record Content(CommitMark mark, Map<QueueId, Long> ends) {
     static final Content EMPTY = new Content(CommitMark.NONE, Map.of());
   }

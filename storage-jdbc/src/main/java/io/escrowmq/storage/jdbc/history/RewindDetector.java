@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects a rewind, which is the loss of acknowledged commits after a restore or a failover of the
  * database. Compares the newest commit of the database with the last commit that this server knows.
- * While the store is open, that commit is known exactly. Before the first session, it comes from
- * the {@link LastCommitFile}, or from the {@link ShardObserver} if another server had the store.
- * Used by the writer thread, except for {@link #save}.
+ * While the store is open, that commit is known exactly. Before the writer's first database
+ * session, the commit comes from the {@link LastCommitFile}, or from the {@link ShardObserver} if
+ * another server had the store. Used by the writer thread, except for {@link #save}.
  */
 public final class RewindDetector {
 
@@ -53,7 +53,7 @@ public final class RewindDetector {
   public record Detection(StoreRewind rewind, long position, long version) {}
 
   /**
-   * Reads the file.
+   * Creates a detector, and reads the last commit that was saved in {@code file}.
    *
    * @param observed the last commit that this server saw another server make
    */
@@ -73,9 +73,9 @@ public final class RewindDetector {
   }
 
   /**
-   * Records the commit with which a writer session starts, if it is the first session or has found
-   * new messages. Such messages come from a commit whose outcome was unknown. Consumers can read
-   * them from now on, so losing them would be a rewind.
+   * Records the commit with which a writer session starts, if the session is the first, or if the
+   * database has messages beyond the last known commit. Such messages come from a commit whose
+   * outcome was unknown. Consumers can read them from now on, so losing them would be a rewind.
    */
   public void sessionStarted(CommitMark mark) {
     if (!isOpen() || mark.position() > committed.position()) {
@@ -121,7 +121,7 @@ public final class RewindDetector {
     }
   }
 
-  /** Whether this server has had a session since it opened the store. */
+  /** Whether the writer has started a database session since this server opened the store. */
   private boolean isOpen() {
     return !committed.equals(CommitMark.NONE);
   }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers how far each shard has advanced. A server that takes a shard over then notices a
- * database that has gone back in time, even if the shard's owner failed together with the database.
- * Thread-safe.
+ * Remembers the newest commit seen in each shard, including the shards of other servers. A server
+ * that takes a shard over then notices a database that has gone back in time, even if the shard's
+ * owner failed together with the database. Thread-safe.
  */
 public final class ShardObserver {
 

@@ -1,6 +1,6 @@
 /**
- * What this server knows about the history of a store, apart from the database, so that it notices
- * a database that has gone back in time. Start with {@link
+ * Records a store's latest commits outside the database, so that the server notices if the database
+ * loses commits in a restore or failover. Start with {@link
  * io.escrowmq.storage.jdbc.history.RewindDetector}.
  */
 @NullMarked

@@ -24,8 +24,9 @@ final class IntakeLowWatermark {
   private static final long WRITER_QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * After this many rows, the inserting transactions are queried immediately so that the watermark
-   * can advance. The reason is that each poll scans the deleted rows above the watermark.
+   * Once polls have found this many rows, the inserting transactions are queried without waiting
+   * for the interval. That advances the watermark, above which each poll must scan the deleted
+   * rows.
    */
   private static final int WRITER_QUERY_ROWS = 500;
 
@@ -82,7 +83,10 @@ final class IntakeLowWatermark {
     return queryWriters;
   }
 
-  /** Records the transactions that currently hold the lock. */
+  /**
+   * Takes the transactions that currently hold the table's insert lock. If all previously tracked
+   * ones have ended, advances {@code stableId} and tracks the current ones.
+   */
   void onWriters(Set<String> now) {
     if (Collections.disjoint(writers, now)) {
       stableId = next;
