@@ -134,8 +134,7 @@ record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
     consumer.start();
     try {
       // Measure one message every 5 s both first and last: on a new server, much of the time is
-      // spent in code that the
-      // JVM has not compiled yet.
+      // spent in code that the JVM has not compiled yet.
       Duration rare = Duration.ofSeconds(5L * rounds);
       paced(load, received, 2, Duration.ofSeconds(5));
       seen.reset();

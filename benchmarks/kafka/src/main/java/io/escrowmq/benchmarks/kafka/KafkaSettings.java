@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All settings that differ from Kafka's defaults, as {@code key=value}. The README gives the
- * reasons.
+ * All settings that differ from Kafka's defaults, as {@code key=value}. {@code
+ * benchmarks/methodology.md} gives the reasons.
  */
 final class KafkaSettings {
   /** The settings that a single-node cluster requires. */

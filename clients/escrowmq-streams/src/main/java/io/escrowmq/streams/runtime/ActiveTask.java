@@ -256,8 +256,7 @@ final class ActiveTask {
   long closedMs(int watermark, long atArrivalMs) {
     // A previous owner of the task that ran this library's first release may have fired some timers
     // of the millisecond after the stored watermark. For an event that arrived below that
-    // watermark, that
-    // millisecond therefore counts as closed too.
+    // watermark, that millisecond therefore counts as closed too.
     long initialMs = initialWatermarks[watermark];
     return Math.max(
         atArrivalMs < initialMs ? initialMs + 1 : atArrivalMs, current.watermarks[watermark]);
