@@ -1,7 +1,8 @@
 package io.escrowmq.spi.storage;
 
 /**
- * A released or discarded hold that is still within the decision retention.
+ * A released or discarded hold whose outcome the store still remembers; see {@code
+ * StorageSettings.decisionRetention}.
  *
  * @param status released or discarded
  */

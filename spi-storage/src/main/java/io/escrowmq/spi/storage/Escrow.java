@@ -14,7 +14,10 @@ public interface Escrow {
   /** Returns the held message with its body, or empty if the id is not currently held. */
   Optional<HeldMessage> get(HoldId id);
 
-  /** Returns the status of a hold id: held, decided (within the decision retention), or unknown. */
+  /**
+   * Returns the status of a hold id: held, released, discarded, or unknown. A released or discarded
+   * id becomes unknown after {@code StorageSettings.decisionRetention}.
+   */
   HoldStatus status(HoldId id);
 
   /**
@@ -30,9 +33,9 @@ public interface Escrow {
   List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit);
 
   /**
-   * Returns the holds of the kind whose message has the key, in id order. Scans a bounded number of
-   * holds, so an empty result is not necessarily the last. An engine that can match keys without
-   * reading each message should override this method.
+   * Returns the holds of the kind whose message has the key, in id order. One call scans a bounded
+   * number of holds, so a page without matches may be followed by more pages. An engine that can
+   * match keys without reading each message should override this method.
    *
    * @param key one of the space-separated words of the KEYS property
    * @param after the hold after which to start; empty to start at the beginning
@@ -69,7 +72,7 @@ public interface Escrow {
   }
 
   /**
-   * Returns the released and discarded holds within the decision retention, in id order, starting
+   * Returns the released and discarded holds that the store still remembers, in id order, starting
    * after the id.
    *
    * @param after the last id of the previous page; empty for the first page

@@ -14,7 +14,7 @@ public record HoldStatus(State state, long queueOffset, long position, long deci
   /** Held, neither released nor discarded. */
   public static final HoldStatus HELD = new HoldStatus(State.HELD, -1, -1, -1);
 
-  /** Never held, or no longer within the decision retention. */
+  /** Never held, or decided longer ago than {@code StorageSettings.decisionRetention}. */
   public static final HoldStatus UNKNOWN = new HoldStatus(State.UNKNOWN, -1, -1, -1);
 
   /** The four states of an id. */

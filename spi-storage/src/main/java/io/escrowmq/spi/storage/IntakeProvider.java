@@ -3,8 +3,8 @@ package io.escrowmq.spi.storage;
 import java.util.Map;
 
 /**
- * Opens intake tables in any database. Discovered through {@link java.util.ServiceLoader}.
- * Stateless.
+ * Opens intake (outbox) tables in databases other than the store's. Discovered through {@link
+ * java.util.ServiceLoader}. Stateless.
  */
 public interface IntakeProvider {
 

@@ -12,7 +12,7 @@ import java.util.Map;
  *     delivery
  * @param enqueuedAtMs when the application wrote the row, in milliseconds since the epoch
  * @param properties the message's properties, including {@code KEYS} and {@code TAGS}
- * @param body the remaining bytes are the body
+ * @param body the body, from the buffer's position to its limit
  * @param defect a human-readable reason why the row is not a valid message; empty if the row is
  *     valid
  */

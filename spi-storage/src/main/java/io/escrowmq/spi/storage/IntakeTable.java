@@ -15,8 +15,8 @@ import java.util.List;
 public interface IntakeTable extends AutoCloseable {
 
   /**
-   * Checks that the table exists, has a known version, is readable, and is not being moved by
-   * another store.
+   * Checks that the table exists, has a known version, is readable, and that no other store is
+   * consuming its rows.
    *
    * @return a random number chosen when the table was created, which is part of its messages'
    *     unique keys
@@ -37,10 +37,11 @@ public interface IntakeTable extends AutoCloseable {
   void reject(IntakeRow row, String reason);
 
   /**
-   * Waits until new rows may be available. The caller must read again in any case.
+   * Waits until new rows may be available, or the timeout expires. The caller must read the table
+   * again in either case.
    *
-   * @param idle true if no rows have arrived for a while; applications are then asked to send a
-   *     notification, if the database supports notifications
+   * @param idle true if no rows have arrived for a while; if the database supports notifications,
+   *     later inserts then send one, which ends the wait
    */
   void await(Duration timeout, boolean idle);
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 public interface Maintenance {
 
   /**
-   * Deletes the data that the store's retention policy allows to delete; live holds are kept. Age
-   * is determined by {@link #clock()}, never by a single reading of the wall clock.
+   * Deletes the data that has expired under the store's retention policy; undecided holds are kept.
+   * Age is determined by {@link #clock()}, never by a single reading of the wall clock.
    */
   void retain();
 
@@ -39,9 +39,9 @@ public interface Maintenance {
   Verification verify();
 
   /**
-   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Two of them
-   * appear in operators' charts if the engine provides them: {@code used-bytes}, the size of the
-   * store, and {@code free-bytes}, the space still available to the store.
+   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. The console
+   * charts two gauges if the engine provides them: {@code used-bytes}, the size of the store, and
+   * {@code free-bytes}, the space still available to the store.
    */
   Map<String, Long> statistics();
 

@@ -26,8 +26,8 @@ public final class Message {
   private final ByteBuffer bytes;
 
   /**
-   * The properties text if already known, cached because the code that builds a message reads the
-   * properties again.
+   * The properties text of a newly built message, kept so that the sending code can read it without
+   * decoding. Null for a message that wraps stored bytes.
    */
   private final @Nullable String properties;
 
@@ -99,7 +99,7 @@ public final class Message {
     return ByteBuffer.allocate(size()).put(bytes()).flip();
   }
 
-  /** Returns a copy with the fields that the engine assigns. */
+  /** Returns a copy with this queue offset, position and store time, which the engine assigns. */
   public Message stamped(long queueOffset, long position, long storeTimeMs) {
     ByteBuffer copy = writable();
     stamp(copy, queueOffset, position, storeTimeMs);
@@ -162,17 +162,19 @@ public final class Message {
     return new QueueId(topic(), queue());
   }
 
-  /** The application's flag. */
+  /** Returns the integer that the application has attached; the broker does not interpret it. */
   public int flag() {
     return bytes.getInt(MessageFormat.FLAG);
   }
 
-  /** Offset in the queue; meaningful once visible. */
+  /** Returns the offset in the queue. Not set before the message is appended or released. */
   public long queueOffset() {
     return bytes.getLong(MessageFormat.QUEUE_OFFSET);
   }
 
-  /** Position in the store; meaningful once visible. */
+  /**
+   * Returns the message's store-wide address. Not set before the message is appended or released.
+   */
   public long position() {
     return bytes.getLong(MessageFormat.POSITION);
   }
@@ -182,7 +184,7 @@ public final class Message {
     return bytes.getInt(MessageFormat.SYSTEM_FLAG);
   }
 
-  /** The producer's time, milliseconds since the epoch. */
+  /** Returns the send time by the producer's clock, in milliseconds since the epoch. */
   public long bornTimeMs() {
     return bytes.getLong(MessageFormat.BORN_TIME);
   }
@@ -192,7 +194,10 @@ public final class Message {
     return host(MessageFormat.BORN_HOST, MessageFormat.FLAG_BORN_HOST_V6);
   }
 
-  /** The store's time, milliseconds since the epoch; meaningful once visible. */
+  /**
+   * Returns when the message was appended or released, in milliseconds since the epoch. Not set
+   * before that.
+   */
   public long storeTimeMs() {
     return bytes.getLong(MessageFormat.storeTimeAt(systemFlag()));
   }
@@ -202,7 +207,7 @@ public final class Message {
     return host(MessageFormat.storeHostAt(systemFlag()), MessageFormat.FLAG_STORE_HOST_V6);
   }
 
-  /** The number of times that consumers have sent this message back. */
+  /** Returns the number of times that consumers have returned this message for a retry. */
   public int reconsumeTimes() {
     return bytes.getInt(MessageFormat.reconsumeTimesAt(systemFlag()));
   }
@@ -240,7 +245,7 @@ public final class Message {
     return text(at + Short.BYTES, bytes.getShort(at) & 0xFFFF);
   }
 
-  /** One property. */
+  /** Returns the value of a property, if the message has it. */
   public Optional<String> property(String name) {
     return MessageProperties.find(propertiesText(), name);
   }

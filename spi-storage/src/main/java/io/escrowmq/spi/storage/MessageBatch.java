@@ -29,7 +29,7 @@ public interface MessageBatch extends AutoCloseable {
   @Override
   void close();
 
-  /** A batch over owned messages, for which closing frees nothing. */
+  /** Wraps messages that are on the Java heap. Closing the batch does nothing. */
   static MessageBatch owned(List<Message> messages, QueueBounds bounds) {
     return new OwnedMessageBatch(List.copyOf(messages), bounds);
   }

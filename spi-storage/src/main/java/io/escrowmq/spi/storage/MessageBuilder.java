@@ -31,19 +31,19 @@ public final class MessageBuilder {
     return this;
   }
 
-  /** The application's flag, opaque. */
+  /** Sets an integer of the application, which the broker does not interpret. */
   public MessageBuilder flag(int flag) {
     this.flag = flag;
     return this;
   }
 
-  /** System flag bits; the two host bits are set by this builder. */
+  /** Sets the system flag bits. The builder itself sets the two bits that mark IPv6 hosts. */
   public MessageBuilder systemFlag(int systemFlag) {
     this.systemFlag = systemFlag;
     return this;
   }
 
-  /** The producer's time, milliseconds since the epoch. */
+  /** Sets the send time by the producer's clock, in milliseconds since the epoch. */
   public MessageBuilder bornTimeMs(long bornTimeMs) {
     this.bornTimeMs = bornTimeMs;
     return this;
@@ -61,7 +61,7 @@ public final class MessageBuilder {
     return this;
   }
 
-  /** The number of times that consumers have sent this message back. */
+  /** Sets the number of times that consumers have returned this message for a retry. */
   public MessageBuilder reconsumeTimes(int reconsumeTimes) {
     this.reconsumeTimes = reconsumeTimes;
     return this;
@@ -156,7 +156,7 @@ public final class MessageBuilder {
       record.put((byte) topic.length);
     }
     record.put(topic).putShort((short) properties.length).put(properties);
-    // Decode the properties again, because UTF-8 encoding replaces invalid characters.
+    // Pass on the text as it was stored: UTF-8 encoding replaces unpaired surrogates.
     return new MessageDraft(record.flip(), new String(properties, UTF_8), checksum);
   }
 

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * An encoded transactional message that lacks only the transaction's handle, so that the message is
- * encoded once even if several handles are tried. For use by one thread at a time.
+ * encoded only once, even if the first derived handle is taken and another must be tried. For use
+ * by one thread at a time.
  */
 public final class MessageDraft {
 

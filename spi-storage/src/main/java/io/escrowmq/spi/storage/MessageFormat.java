@@ -19,15 +19,15 @@ package io.escrowmq.spi.storage;
  */
 public final class MessageFormat {
 
-  /** First layout: one byte for the topic length. */
+  /** The magic number of layout V1, which has one byte for the topic length. */
   public static final int MAGIC_V1 = 0xDAA320A7;
 
-  /** Second layout: two bytes for the topic length. */
+  /** The magic number of layout V2, which has two bytes for the topic length. */
   public static final int MAGIC_V2 = 0xDAA320AB;
 
   /**
-   * The envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}: the second layout, with
-   * the batch's payload as the body. Official clients never receive this layout.
+   * The magic number of the envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}: layout
+   * V2, with the batch's payload as the body. Official clients never receive this layout.
    */
   public static final int MAGIC_RECORD_BATCH = 0xDAA320B1;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O. */
 public interface MessageIndex {
 
-  /** Messages that match the query, newest store time first, as owned copies. */
+  /** Messages that match the query, newest store time first, copied to the heap. */
   Answer find(Query query);
 
   /** Which property of the message is looked up. */

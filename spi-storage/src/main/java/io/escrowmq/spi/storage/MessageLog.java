@@ -32,12 +32,12 @@ public interface MessageLog {
   QueueBounds bounds(QueueId queue);
 
   /**
-   * The first offset whose message was stored at or after the time; the queue's max if there is
-   * none.
+   * The first offset whose message was stored at or after the time; the queue's end offset if there
+   * is none.
    */
   long offsetAt(QueueId queue, long timeMs);
 
-  /** Returns the visible message at a position from a receipt, as an owned copy. */
+  /** Returns a heap copy of the visible message at a position, as reported by a write receipt. */
   Optional<Message> at(long position);
 
   /**

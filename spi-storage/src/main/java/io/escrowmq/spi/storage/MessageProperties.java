@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The text form of message properties: {@code key 0x01 value 0x02 ...}, the last 0x02 optional, and
- * the names that have a meaning on the wire (source: Apache RocketMQ 4.x/5.x remoting protocol).
+ * Parses and formats the text form of message properties, {@code key 0x01 value 0x02 ...}, in which
+ * the last 0x02 is optional. Also defines the property names that the protocol interprets (source:
+ * Apache RocketMQ 4.x/5.x remoting protocol).
  */
 public final class MessageProperties {
 

@@ -1,8 +1,8 @@
 package io.escrowmq.spi.storage;
 
 /**
- * A failure mode by which an engine states its durability guarantee; see {@link Storage#survives}.
- * Ordered from most to least frequent.
+ * A kind of failure. An engine states its durability guarantee as the set of failures that it
+ * survives; see {@link Storage#survives}. Ordered from most to least frequent.
  */
 public enum Mishap {
   /**

@@ -8,8 +8,8 @@ import java.util.List;
  * backup may reuse its latest ids for rows that have not been read.
  *
  * @param ids the ids of the rows
- * @param newestMs when the newest of the rows was enqueued, in milliseconds since the epoch; a
- *     newer row is a different row, regardless of its id
+ * @param newestMs when the newest of the rows was enqueued, in milliseconds since the epoch; a row
+ *     that was enqueued later is not deleted, even if it has a listed id
  */
 public record MovedRows(List<Long> ids, long newestMs) {
 

@@ -20,7 +20,7 @@ public final class NativeParts {
     System.setProperty(FALLBACK_DIR_PROPERTY, folder.toAbsolutePath().toString());
   }
 
-  /** Returns the directories in the order in which they are tried. They may not exist. */
+  /** Returns the directories in the order in which they are tried. Some of them might not exist. */
   public static List<Path> folders() {
     return Stream.of("java.io.tmpdir", FALLBACK_DIR_PROPERTY, "user.dir")
         .flatMap(name -> Optional.ofNullable(System.getProperty(name)).stream())

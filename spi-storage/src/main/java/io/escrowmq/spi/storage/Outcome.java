@@ -23,10 +23,13 @@ public record Outcome(Result result, long queueOffset, long position) {
     /**
      * The mutation had no effect because another precondition of the batch failed. In a rejected
      * batch, every mutation that is not itself a failed precondition has this result. In an applied
-     * batch, this result means that a first offset was set on a queue that had already been used.
+     * batch, only a {@code Mutation.Restore.Begin} for a queue that was already in use has this
+     * result.
      */
     NOT_APPLIED,
-    /** This table precondition failed. */
+    /**
+     * The mutation is a {@code Mutation.Require}, and the row does not have the required version.
+     */
     PRECONDITION_FAILED,
     /** The id is already held (the result of a repeated hold). */
     ALREADY_HELD,
@@ -34,7 +37,10 @@ public record Outcome(Result result, long queueOffset, long position) {
     ALREADY_RELEASED,
     /** The id was discarded earlier. */
     ALREADY_DISCARDED,
-    /** The id was never held, or was decided longer ago than the decision retention. */
+    /**
+     * The id was never held, or was decided longer ago than {@code
+     * StorageSettings.decisionRetention}.
+     */
     UNKNOWN
   }
 

@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * Rewrites the command {@code ./mq} in error messages to the path by which operators run the CLI on
  * this machine. All texts in the code write the command as {@code ./mq}, like the manual; errors,
- * findings and log lines substitute the local form. The command passes that form to the programs
- * that it starts in the variable {@code MQ_COMMAND}. A server started without the variable checks
- * whether it is running from an installation.
+ * findings and log lines substitute the local form. The launcher script passes that form to its
+ * child processes in the environment variable {@code MQ_COMMAND}. A server started without the
+ * variable checks whether it is running from an installation.
  */
 public final class OwnCommand {
 

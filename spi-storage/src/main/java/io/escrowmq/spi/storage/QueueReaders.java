@@ -35,9 +35,9 @@ public interface QueueReaders {
   /**
    * Decides which messages retention must keep. An engine with {@link Capability#RETENTION_GUARD}
    * calls this method before it deletes messages because of their age, the size of the store or a
-   * nearly full disk, and deletes no message that the call did not cover. A run may consist of
-   * several calls, and the engine may delete less than it planned. A {@link Mutation.Trim} is not
-   * affected.
+   * nearly full disk, and deletes no message beyond the offsets that it passed to the call. A run
+   * may consist of several calls, and the engine may delete less than it planned. A {@link
+   * Mutation.Trim} is not affected.
    *
    * <p>The engine holds no lock that reads or writes need, so the method can copy the messages
    * first. The method must not start a retention run, a verification or a snapshot. An exception

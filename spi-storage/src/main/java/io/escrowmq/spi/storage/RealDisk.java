@@ -26,8 +26,9 @@ enum RealDisk implements Disk {
   }
 
   /**
-   * Returns the usable space, and is called several times per second. The {@code FileStore} API
-   * reports errors but reads all mounts first, so that API is only the fallback.
+   * Returns the usable space. Called several times per second, so the cheap {@code File} API is
+   * tried first. That API returns 0 on an error; {@code FileStore}, which reads the whole mount
+   * table, then reports the error.
    */
   @Override
   public long usableBytes(Path directory) throws IOException {

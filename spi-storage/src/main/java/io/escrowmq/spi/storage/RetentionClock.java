@@ -18,10 +18,11 @@ import org.slf4j.LoggerFactory;
  * wall clock alone never ages data, because it may be wrong at any start.
  *
  * <p>Elapsed time is measured with the monotonic clock and persisted in the store, so it survives
- * restarts and changes of server. The clock stores time marks, each of which records the store time
- * at a given elapsed time; all data with an earlier timestamp existed by then. Between two marks,
- * timestamps are trusted only if both clocks agree on the length of the interval. Time during which
- * the store was closed does not count. Thread-safe; blocks for reads and writes of the store.
+ * restarts and changes of server. The clock stores time marks, each of which pairs an elapsed time
+ * with the store time (the timestamp given to writes) at that moment; all data with an earlier
+ * timestamp existed by then. Between two marks, timestamps are trusted only if the monotonic clock
+ * and the wall clock agree on the length of the interval. Time during which the store was closed
+ * does not count. Thread-safe; blocks for reads and writes of the store.
  */
 public final class RetentionClock {
 
@@ -31,7 +32,10 @@ public final class RetentionClock {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionClock.class);
   private static final Bytes SEEN = Bytes.utf8("seen");
 
-  /** The tolerated difference between the two clocks, from drift or a restart. */
+  /**
+   * How much the monotonic clock and the wall clock may disagree about an interval, because of
+   * drift or a restart.
+   */
   private static final long TOLERANCE_MS = 10_000;
 
   private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofMinutes(10);
@@ -220,7 +224,7 @@ public final class RetentionClock {
 
   private void add(TimeMark mark) {
     List<TimeMark> kept = new ArrayList<>(marks);
-    // The wall clock was set back: drop the marks whose store time is later than that of the new
+    // If the wall clock was set back, drop the marks whose store time is later than that of the new
     // mark.
     kept.removeIf(earlier -> earlier.storeMs > mark.storeMs);
     while (kept.size() > 1 && isRedundant(kept.get(kept.size() - 2), kept.getLast(), mark)) {

@@ -17,7 +17,7 @@ public final class RetentionGuard {
 
   private RetentionGuard() {}
 
-  /** Returns the mutation that sets the owner's marker. Idempotent. */
+  /** Returns the mutation that sets the marker of a component, such as the archive. Idempotent. */
   public static Mutation require(String owner) {
     return new Mutation.Put(TABLE, Bytes.utf8(owner), Bytes.EMPTY);
   }
@@ -28,8 +28,8 @@ public final class RetentionGuard {
   }
 
   /**
-   * Replaces {@link QueueReaders#keptFrom} in an engine that has no registered readers: keeps all
-   * of these queues if the store has a marker, and none otherwise.
+   * Stands in for {@link QueueReaders#keptFrom} while no readers are registered. If the store has a
+   * marker, all messages of these queues are kept; otherwise retention is not limited.
    */
   public static Map<QueueId, Long> keptWithoutReaders(Tables tables, Set<QueueId> queues) {
     if (tables.scan(TABLE, Bytes.EMPTY, Optional.empty(), 1).isEmpty()) {

@@ -31,8 +31,8 @@ public interface ServerRegister {
   /**
    * Whether this server has lost contact with most of the other servers. Cheap.
    *
-   * @return false if servers discover each other through the database, which either responds or
-   *     throws
+   * @return always false if servers discover each other through a database, whose outage causes
+   *     exceptions instead
    */
   default boolean isCutOff() {
     return false;

@@ -22,9 +22,9 @@ public interface ShardFiles {
   Storage read(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Opens a shard as the target of a copy or restore, on the one Raft member from which the others
-   * will replicate. This method can be called repeatedly until a running server has opened the
-   * shard.
+   * Opens a shard as the target of a copy or restore, on the Raft member from which the other
+   * members will later replicate the shard. This method can be called repeatedly until a running
+   * server has opened the shard.
    *
    * @throws StorageException as for {@link StorageProvider#open}; also if a server has opened the
    *     shard

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The replicas of a shard, for a {@link SharedStore} with built-in replication.
  *
  * @param shard the shard number
- * @param replicas in the order of the settings
+ * @param replicas in the order in which the members are configured
  * @param refusals the members that would reject messages as leader, each with the reason, such as a
  *     full disk
  */

@@ -11,8 +11,8 @@ public interface SharedSnapshots {
 
   /**
    * Returns snapshots of all shards, regardless of which server serves them. Each shard includes
-   * every write acknowledged before the call that takes the snapshot, and is captured at its own
-   * moment within that call.
+   * every write acknowledged before the call that takes the snapshot, but the shards are not
+   * captured at the same instant.
    *
    * @return empty if the servers do not back up this store
    */

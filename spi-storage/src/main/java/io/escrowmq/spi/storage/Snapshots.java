@@ -18,8 +18,8 @@ public sealed interface Snapshots {
 
     /**
      * Writes a snapshot as store files that the same engine can open. Immutable files are
-     * hard-linked if the file system allows it, so little is copied, and the links must be replaced
-     * by copies before the store is opened. Nothing is synced.
+     * hard-linked if the file system allows it, so little is copied. The links must be replaced by
+     * copies before a store is opened on the snapshot. Nothing is synced.
      *
      * @param directory a new directory on the store's file system
      * @return the immutable files that {@link Maintenance#verify} checks completely against

@@ -8,15 +8,15 @@ import java.util.concurrent.CompletionStage;
  * An open store. Thread-safe.
  *
  * <p>The contract in brief: a batch is atomic. A receipt means that the batch is durable (as
- * configured) and visible to every reader of this interface. The offsets of a queue are dense,
+ * configured) and visible to every reader of this interface. The offsets of a queue have no gaps,
  * start at 0 and follow the order of receipts. Every acknowledged batch survives a crash; an
  * unacknowledged batch survives either completely or not at all.
  */
 public interface Storage extends StoreReads, AutoCloseable {
 
   /**
-   * Returns the optional capabilities. An engine must declare them instead of revealing them
-   * through exceptions.
+   * Returns the optional capabilities. Callers check this set instead of trying an operation and
+   * catching its failure.
    */
   Set<Capability> capabilities();
 

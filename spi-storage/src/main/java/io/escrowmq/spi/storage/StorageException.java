@@ -19,7 +19,10 @@ public abstract sealed class StorageException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /** Creates an error for a request that is invalid or requires the caller to act first. */
+  /**
+   * Creates an error for a request that a retry cannot fix: the caller must change the request or a
+   * setting.
+   */
   public static Unavailable refused(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.USER, message, remedy, cause);
   }

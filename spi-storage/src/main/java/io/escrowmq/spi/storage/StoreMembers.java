@@ -75,8 +75,8 @@ public interface StoreMembers {
   }
 
   /**
-   * Returns the addresses that the members use to communicate. Member n leads shard n if that
-   * member is healthy.
+   * Returns the addresses that the members use to communicate. The member at index n is the
+   * preferred leader of shard n.
    */
   List<String> addresses();
 
@@ -94,8 +94,8 @@ public interface StoreMembers {
   }
 
   /**
-   * Adds a server that was started for joining. Returns when the members have agreed; the new
-   * member receives its replicas and its votes afterwards, as {@link SharedStore#replicas} shows.
+   * Adds a running server that is waiting to join. Returns when the members have agreed; the new
+   * member then copies the shards and becomes a voter, as {@link SharedStore#replicas} shows.
    *
    * @param member the new member's address
    * @throws StorageException.Unavailable if the change is impossible, temporarily or on this
@@ -104,7 +104,8 @@ public interface StoreMembers {
   void add(String member);
 
   /**
-   * Like {@link #add}, but refuses a server that would get a vote.
+   * Like {@link #add}, for a non-voting standby. Refuses a server that was not started as a
+   * standby.
    *
    * @throws StorageException.Unavailable as for {@link #add}
    */
@@ -116,7 +117,7 @@ public interface StoreMembers {
 
   /**
    * Removes a member. Returns when the members have agreed; the remaining members take over its
-   * shards and votes afterwards.
+   * shards afterwards.
    *
    * @throws StorageException.Unavailable as for {@link #add}
    */

@@ -9,6 +9,6 @@ public interface StoreReads {
   /** Held messages. */
   Escrow escrow();
 
-  /** Small ordered state: topics, groups, offsets, locks, users. */
+  /** Ordered key-value tables for small state: topics, groups, offsets, locks, users. */
   Tables tables();
 }

@@ -40,8 +40,8 @@ public final class ToldReaders implements QueueReaders {
   }
 
   /**
-   * Limits a planned deletion by {@link QueueReaders#keptFrom} and the {@link RetentionGuard}. The
-   * caller must hold no lock that reads or writes need.
+   * Reduces a planned deletion, so that it spares the messages that {@link QueueReaders#keptFrom}
+   * or a {@link RetentionGuard} protects. The caller must hold no lock that reads or writes need.
    *
    * @param expiringBelow for each affected queue, the exclusive end offset of the planned deletion
    * @param tables the tables of the engine's store

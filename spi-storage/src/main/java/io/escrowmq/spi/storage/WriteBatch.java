@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * A list of mutations that are applied atomically.
  *
- * @param durability overrides the store's setting; only {@link Durability#WRITTEN} may be weaker
+ * @param durability overrides the store's setting; the only level that may be weaker than that
+ *     setting is {@link Durability#WRITTEN}
  * @param patient true if no client waits for the receipt. An engine may then delay the batch for a
  *     millisecond to share the sync of a batch that a client waits for; the guarantees are the same
  * @param large true if the batch may have up to {@link #MAX_LARGE_MUTATIONS} mutations; only for an
@@ -25,7 +26,10 @@ public record WriteBatch(
   /** The maximum total size of the messages, keys and values in one batch, in bytes. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
-  /** The table for stream state, which can grow like message data. */
+  /**
+   * The table for the state of stream applications. Unlike other tables it can grow large, so a
+   * full store rejects its rows like messages.
+   */
   public static final String STATE_TABLE = "stream-state";
 
   public WriteBatch {

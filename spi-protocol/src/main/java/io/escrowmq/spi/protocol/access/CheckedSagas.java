@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks one caller's permissions on sagas. A saga's commands count as sent by the caller;
- * otherwise {@link SagaDesk#TOPIC} would bypass topic permissions.
+ * Checks one caller's permissions on sagas. The broker sends a saga's commands to the step topics
+ * on the caller's behalf, so the caller needs the Pub permission on those topics; otherwise a send
+ * to {@link SagaDesk#TOPIC} would bypass topic permissions.
  */
 record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) implements SagaDesk {
 
@@ -53,7 +54,7 @@ record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) impleme
                 topic -> permissionChecker.allows(new Need(Resource.topic(topic), Action.PUB)));
   }
 
-  /** Throws unless {@link #mayDecide}. The error does not reveal the topics of the start. */
+  /** Throws unless {@link #mayDecide}. The error does not reveal the saga's step topics. */
   static void requireToDecide(
       BrokerServices broker, PermissionChecker permissionChecker, Message held) {
     if (!mayDecide(broker, permissionChecker, held)) {

@@ -163,9 +163,9 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
 
   /**
    * Checks that the sender of a half message is not barred from producing transactions. If the
-   * group has its own check, the sender also needs permission on the group: the sender chooses the
-   * key that the check looks up, and could otherwise cancel another producer's business
-   * transaction.
+   * server resolves the group's transactions by a database or HTTP lookup ({@code hasOwnCheck}),
+   * the sender also needs the Pub permission on the group: the sender chooses the key that is
+   * looked up, and could otherwise cancel another producer's business transaction.
    */
   private void requireProducer(SendRequest request) {
     boolean checked = broker.sending().transactions().hasOwnCheck(request.producerGroup());
@@ -265,8 +265,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   /**
-   * A reply is delivered to the client that it names, regardless of its topic, so the permission is
-   * checked on the cluster's reply topic.
+   * A reply goes to the client named in the reply's properties, whatever topic the request states,
+   * so the permission is checked on the cluster's reply topic.
    */
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {

@@ -15,9 +15,9 @@ import java.util.Set;
 
 /**
  * Checks one caller's permissions on streams. State and intermediate events are derived from the
- * inputs, so every call requires permission to consume all inputs as the application's group. The
- * state determines the results, so a call that changes the application also requires permission to
- * send to the outputs of the stored topology, whichever outputs the request names.
+ * inputs, so every call requires permission to consume all inputs as the application's group.
+ * Changing the state changes future output, so a call that changes the application also requires
+ * permission to send to all output topics of the stored topology, even if the request names fewer.
  */
 record CheckedStreams(StreamServices streams, PermissionChecker permissionChecker)
     implements StreamServices {
@@ -43,7 +43,10 @@ record CheckedStreams(StreamServices streams, PermissionChecker permissionChecke
     return streams.take(request, from);
   }
 
-  /** Checks the permission again afterwards, because the user may lose it during the wait. */
+  /**
+   * Checks the permission before and after the read, because the user may lose the permission
+   * during a long poll.
+   */
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
     requireToRead(request.application());

@@ -5,8 +5,8 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on traffic statistics. A group's traffic is checked against the
- * group.
+ * Checks one caller's permissions on traffic statistics. A group's traffic needs permission on the
+ * group, and a topic's traffic on the topic.
  */
 record CheckedTrafficStats(Flow flow, PermissionChecker permissionChecker) implements Flow {
 

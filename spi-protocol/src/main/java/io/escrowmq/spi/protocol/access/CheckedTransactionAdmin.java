@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Checks one caller's permissions on transaction queries and manual decisions. These require an
- * operator role and exclude denied topics.
+ * Checks one caller's permissions on transaction queries and manual decisions. Both require an
+ * operator role, and exclude transactions on topics that an ACL entry denies to the caller.
  */
 record CheckedTransactionAdmin(
     BrokerServices broker, TransactionDesk admin, PermissionChecker permissionChecker)
@@ -30,8 +30,8 @@ record CheckedTransactionAdmin(
   }
 
   /**
-   * A decision determines whether messages are published, so entries that deny reading or sending
-   * to their topics also apply.
+   * Requires the role SETTLE. A decision determines whether messages are published, so it is also
+   * rejected if an ACL entry denies reading or sending to any of the transaction's topics.
    */
   private void requireToSettle(String handle) {
     permissionChecker.requireRole(Role.SETTLE, "decide transactions manually");
@@ -48,7 +48,7 @@ record CheckedTransactionAdmin(
     return new TransactionTopicResolver(broker);
   }
 
-  /** Returns the elements whose topics are not denied. */
+  /** Returns the elements whose topics no ACL entry denies to the caller. */
   private <T> List<T> allowed(List<T> all, Function<T, List<String>> topics) {
     if (!permissionChecker.hasDeniedTopics()) {
       return all;

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Checks one caller's permission to end transactions. The check uses the held message's own topic
- * and group, not those in the request, because the handle may have come from anywhere.
+ * and group, not those in the request, because a caller could present the handle of another
+ * producer's transaction.
  */
 record CheckedTransactions(
     BrokerServices broker, TransactionServices transactions, PermissionChecker permissionChecker)
@@ -58,7 +59,7 @@ record CheckedTransactions(
     boolean may =
         topic.isEmpty()
             // The topic is no longer known, so only the recorded decision can be returned. Reveal
-            // it only to a user that has some Pub permission.
+            // that decision only to a user that may publish to at least one resource.
             ? permissionChecker.user().mayAnywhere(Action.PUB)
             : permissionChecker.allows(ProducerRights.toDecide(topic, producerGroup));
     if (!may) {

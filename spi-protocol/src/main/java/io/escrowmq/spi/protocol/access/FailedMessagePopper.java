@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Pops from retry and dead-letter topics. The messages come from other topics, so they are peeked
- * and checked before they are leased: a message that is leased and then rejected would use up an
- * attempt.
+ * Pops from retry and dead-letter topics. The caller also needs permission on each message's origin
+ * topic. Messages are peeked and checked before they are leased, because a message that is leased
+ * and then withheld would use up a delivery attempt.
  */
 record FailedMessagePopper(PopServices popping, PermissionChecker permissionChecker) {
 

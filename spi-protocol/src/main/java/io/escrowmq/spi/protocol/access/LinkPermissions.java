@@ -8,7 +8,10 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a site's current permissions on topics and messages. Thread-safe; served from memory. */
+/**
+ * Checks the current permissions of a linked site's user on the topics and messages that the link
+ * copies. Thread-safe; served from memory.
+ */
 public final class LinkPermissions {
 
   /** Allows everything. For a link that this server's own settings declare. */

@@ -106,7 +106,8 @@ final class MessagePermissions {
                   + " topics, and an ACL entry denies the user access to some topics")
               .formatted(user.name(), topic));
     }
-    // If a role allows one of the actions and an entry denies another, the entry wins.
+    // Look for a denying ACL entry. Such an entry wins even if a role allows another of the
+    // actions.
     return Stream.concat(Stream.of(need), ofGroup(topic).stream())
         .flatMap(it ->
             user

@@ -77,8 +77,8 @@ record OriginalMessageLookup(OffsetServices offsets, SendRequest sent, String to
   }
 
   /**
-   * Returns the request with the contents of the stored message, which is authoritative for the
-   * origin.
+   * Returns the consumer's request with the body, properties and origin topic of the stored
+   * message, so that the consumer cannot forge them.
    */
   SendRequest withContentsOf(Message original) {
     String text = original.propertiesText();

@@ -45,10 +45,11 @@ public final class PathRights {
   }
 
   /**
-   * Throws unless the caller may subscribe to the filter. The caller needs permission to read the
-   * part of the filter before the first wildcard, or any one resource if that part is empty. An ACL
-   * entry with a wildcard or placeholder also suffices if the entry allows at least one path that
-   * the filter matches. Each delivered message must still pass {@link #mayRead}.
+   * Throws unless the caller may subscribe to the filter. The caller needs the Sub permission on
+   * the part of the filter before the first wildcard or, if the filter starts with a wildcard, on
+   * at least one resource. An ACL entry with a wildcard or placeholder also suffices if the entry
+   * allows at least one path that the filter matches. Each delivered message must still pass {@link
+   * #mayRead}.
    */
   public void requireToSubscribe(Caller caller, String filter) {
     if (!anonymous.authority().enforced()) {
@@ -81,9 +82,9 @@ public final class PathRights {
   }
 
   /**
-   * Throws unless the caller may join a group that receives the filter's matches in one topic. A
-   * member cannot skip a message, so the caller needs permission on the group and on every path
-   * that the filter matches.
+   * Throws unless the caller may join a shared subscription: a consumer group that receives the
+   * filter's matches in one topic. A member cannot skip a message, so the caller needs permission
+   * on the group and on every path that the filter matches.
    */
   public void requireToShare(Caller caller, String filter, String group) {
     if (anonymous.authority().enforced()) {

@@ -32,10 +32,7 @@ import java.util.stream.Stream;
  */
 record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
 
-  /**
-   * The actions that allow viewing a resource's state, which include consuming and updating the
-   * resource.
-   */
+  /** The actions of which any one allows viewing a resource's state. */
   static final Set<Action> DESCRIBE = Set.of(Action.SUB, Action.GET, Action.UPDATE);
 
   /** The actions that allow reading messages. */
@@ -191,8 +188,8 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Throws unless the caller is allowed one of the actions on the message. The error may name the
-   * topic, because the caller has named the message.
+   * Throws unless the caller is allowed one of the actions on the message. Unlike {@code
+   * requireWithoutNamingTopic}, the error may reveal the message's topic.
    */
   void requireMessage(Message message, Set<Action> anyOf) {
     throwIfRejected(messages(anyOf).refusal(message));
@@ -257,7 +254,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Throws if an ACL entry denies the caller reading the message or sending to its origin topics.
+   * Throws if an ACL entry forbids the caller to read the message or to send to its origin topics.
    */
   void requireNotDeniedToSend(Message message) {
     List<String> origins = MessageOrigin.all(message);

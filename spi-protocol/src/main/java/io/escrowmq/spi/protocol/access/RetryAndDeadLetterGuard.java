@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Guards changes to and deletions of retry and dead-letter topics: the operation is rejected if an
- * ACL entry denies the caller the origin topic of any message in them. Blocks. Reads all the
- * messages if the caller has an entry that denies a topic, and nothing otherwise.
+ * Guards changes to and deletions of retry and dead-letter topics: the operation is rejected if the
+ * topic contains a message from an origin topic that an ACL entry denies to the caller. Blocks. The
+ * topic is read completely, but only for a caller that has such a denying entry.
  *
  * @param broker the unchecked services
  */

@@ -21,9 +21,12 @@ public interface DeviceCluster {
    */
   Optional<byte[]> key(String purpose);
 
-  /** Whether there are other brokers. */
+  /** Whether the cluster has brokers other than the device broker. */
   boolean hasOtherBrokers();
 
-  /** Whether another broker hosts the topic. Devices would miss the messages stored there. */
+  /**
+   * Whether a broker other than the device broker hosts queues of the topic. Devices would miss the
+   * messages stored there.
+   */
   boolean isElsewhere(String topic);
 }

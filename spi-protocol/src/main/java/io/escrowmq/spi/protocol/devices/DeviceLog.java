@@ -20,15 +20,15 @@ public interface DeviceLog {
   /** Returns a topic's number of queues, or 0 if the topic does not exist. Served from memory. */
   int queues(String topic);
 
-  /** Creates a missing topic if a send would create it. Blocks. */
+  /** Creates a missing topic if auto-creation is allowed for it. Blocks. */
   void createIfAllowed(String topic);
 
   /** Returns the first offset and the next offset of a queue. Blocks. */
   QueueBounds bounds(QueueId queue);
 
   /**
-   * Reads consecutive messages as owned copies; returns none if there is no message at the offset.
-   * Blocks.
+   * Reads consecutive messages, copied to the heap; returns none if there is no message at the
+   * offset. Blocks.
    *
    * @throws BrokerException if the topic is not readable
    */

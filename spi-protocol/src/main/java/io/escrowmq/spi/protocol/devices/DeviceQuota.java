@@ -11,7 +11,7 @@ import java.util.Optional;
  * Without authentication the user is empty, and only the total limit applies. Thread-safe.
  */
 public final class DeviceQuota {
-  /** The use, in percent of a limit, from which the limit is reported. */
+  /** Operators get a warning once this percentage of a limit is used. */
   public static final int WARNING_PERCENT = 80;
 
   private final Limit total;
@@ -44,7 +44,7 @@ public final class DeviceQuota {
     return Optional.empty();
   }
 
-  /** Adds the amount regardless of the limits. A negative amount is released. */
+  /** Adds the amount regardless of the limits. A negative amount releases quota. */
   public synchronized void add(String user, long amount) {
     used += amount;
     if (!user.isEmpty()) {

@@ -49,7 +49,10 @@ public interface DeviceRows {
     return 0;
   }
 
-  /** Returns the clock that counts the time during which a server had the store open. Blocks. */
+  /**
+   * Returns the offset for computing the store's total uptime: the time during which any server had
+   * the store open. Blocks.
+   */
   default Uptime uptime() {
     return new Uptime(0, 0);
   }

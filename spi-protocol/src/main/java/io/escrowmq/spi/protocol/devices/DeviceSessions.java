@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A protocol's sessions, exposed to {@link DeviceDesk}. Thread-safe and blocking. */
+/**
+ * The interface through which a protocol shows its sessions to the admin service {@link
+ * DeviceDesk}. Thread-safe and blocking.
+ */
 public interface DeviceSessions {
 
   /** See {@link DeviceDesk#list}. */
@@ -28,8 +31,8 @@ public interface DeviceSessions {
 
   /**
    * Returns, for each of these queues that sessions read, the lowest offset that a session still
-   * needs, or {@link Long#MAX_VALUE}. Messages from that offset on are not deleted because of a
-   * full disk.
+   * needs, or {@link Long#MAX_VALUE}. When the disk is nearly full, only messages below that offset
+   * are deleted early.
    */
   default Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return Map.of();

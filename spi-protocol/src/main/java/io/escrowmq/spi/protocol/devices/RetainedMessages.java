@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
  */
 public interface RetainedMessages {
 
-  /** Not enforced: the maximum number of retained messages is a server setting. */
+  /** A nominal limit of retained messages. The broker enforces a server setting instead. */
   int MAX_PATHS = 100_000;
 
   /**
@@ -19,7 +19,7 @@ public interface RetainedMessages {
    */
   @Deprecated int MOST = MAX_PATHS;
 
-  /** Not enforced: the maximum body size of a retained message is a server setting. */
+  /** A nominal limit of a retained message's body. The broker enforces a server setting instead. */
   int MAX_BODY_BYTES = 256 * 1024;
 
   /**

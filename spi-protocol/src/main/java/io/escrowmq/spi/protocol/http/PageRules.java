@@ -66,7 +66,10 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     return isCrossSite(request) ? Optional.of(crossSiteRefusal(request)) : Optional.empty();
   }
 
-  /** Navigation by a link is allowed from any site, because only the user sees the response. */
+  /**
+   * Whether a page of another site has made the request. Following a link does not count, because
+   * the other site cannot read the response.
+   */
   private boolean isCrossSite(Asked request) {
     boolean link =
         SAFE_METHODS.contains(request.method())

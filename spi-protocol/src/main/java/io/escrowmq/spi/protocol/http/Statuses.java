@@ -7,7 +7,7 @@ public final class Statuses {
 
   private Statuses() {}
 
-  /** Returns the status for clients that understand only HTTP. The error code is more specific. */
+  /** Returns the HTTP status for an error code. Several error codes share a status. */
   public static int of(ErrorCode code) {
     return switch (code) {
       case TOPIC_NOT_FOUND,

@@ -12,7 +12,7 @@ public record Undecided(String code, String detail, String hint) {
   private static final String CONFLICT = "TRANSACTION_CONFLICT";
 
   /**
-   * Returns the reason for a multi-message transaction.
+   * Returns the response body for a multi-message transaction.
    *
    * @param ended any result except a successful decision
    */
@@ -42,7 +42,7 @@ public record Undecided(String code, String detail, String hint) {
     };
   }
 
-  /** Returns the reason for a producer that polls for its open transactions. */
+  /** Returns the response body for a producer that polls for its open transactions. */
   public static Undecided of(String handle, Verdict.Conflict conflict) {
     return new Undecided(
         "TRANSACTION_DECIDED",

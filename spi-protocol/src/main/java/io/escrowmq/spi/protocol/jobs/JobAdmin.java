@@ -24,7 +24,10 @@ public interface JobAdmin {
   /** Creates or replaces a job. */
   void put(StoredJob job);
 
-  /** Changes whether a job runs. Does nothing if the job does not exist. */
+  /**
+   * Applies {@code change} to a job's stopped, paused and failed state. Does nothing if the job
+   * does not exist.
+   */
   void control(String name, UnaryOperator<JobControl> change);
 
   /**

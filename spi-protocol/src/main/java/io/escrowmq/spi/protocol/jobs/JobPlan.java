@@ -8,12 +8,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The facts about a compiled script that a server needs, so that the server does not parse SQL.
+ * The summary of a compiled SQL script. The planner process derives it, so that the server need not
+ * parse SQL.
  *
- * @param inputs the topics that the queries read; empty if the script only delivers
+ * @param inputs the topics that the queries read; empty if the script has no queries and only
+ *     delivers topics to destinations
  * @param outputs the topics that the queries write
- * @param stateSignatures for each state store, a text that changes if the stored state becomes
- *     unusable
+ * @param stateSignatures for each state store, a description of its format; a new script can reuse
+ *     the state only if this text is unchanged
  */
 public record JobPlan(
     List<String> inputs,

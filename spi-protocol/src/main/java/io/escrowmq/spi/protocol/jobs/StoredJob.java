@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 /**
  * A named SQL script that the server runs.
  *
- * @param version counts the changes of the script and the owner, from 1
+ * @param version starts at 1, and increases whenever the script or the owner changes
  * @param owner the user whose permissions the job has; empty without authentication
  * @param from where the job began to read, as requested: {@code oldest}, {@code now} or a time
  * @param fromMs that position in milliseconds since the epoch; 0 for the oldest message
  * @param formerInputs the topics from which earlier versions derived the job's state
- * @param formerOutputs the topics that the job's stream application wrote when this version was
- *     applied
+ * @param formerOutputs the output topics of the job's previous topology, at the time when this
+ *     version was applied
  */
 public record StoredJob(
     String name,

@@ -14,12 +14,12 @@ public final class AttemptHistory {
 
   public static final String PROPERTY = "EMQ_FAILED_ATTEMPTS";
 
-  /** Older attempts are dropped to keep the property short. */
+  /** The number of most recent attempts that are kept, so that the property stays short. */
   static final int MAX_ATTEMPTS = 20;
 
   /**
-   * The length of the properties text up to which metadata is still added. Even at three bytes per
-   * character, a quarter of the size limit stays free.
+   * The history is added only to a properties text of at most this many characters. Even at three
+   * bytes per character, a quarter of the size limit stays free.
    */
   private static final int MAX_PROPERTIES_CHARACTERS = MessageFormat.MAX_PROPERTIES_BYTES / 4;
 
@@ -34,8 +34,8 @@ public final class AttemptHistory {
   public record Attempt(int number, long atMs) {}
 
   /**
-   * Whether metadata can be added without the risk of exceeding the size limit, which would lose
-   * the message.
+   * Whether a property can be added without the risk of exceeding the size limit of the properties.
+   * The store would reject a larger retry, and the message would be lost.
    */
   static boolean hasRoom(String propertiesText) {
     return propertiesText.length() <= MAX_PROPERTIES_CHARACTERS;

@@ -21,7 +21,8 @@ public interface DeadLetterDesk {
   @Deprecated int MOST_LETTERS = MAX_LETTERS;
 
   /**
-   * Returns the latest resend of each of these dead letters that was resent, by offset.
+   * Returns, by offset, the latest resend of each of these dead letters. Dead letters that were
+   * never resent are omitted.
    *
    * @param letters a queue of a dead-letter topic
    */
@@ -45,7 +46,7 @@ public interface DeadLetterDesk {
    */
   record Open(long count, long firstOffset) {}
 
-  /** Returns the current destination for resent dead letters of the group. */
+  /** Returns whether a resend would currently go to this group only, or to the original topic. */
   Target target(String consumerGroup);
 
   /**

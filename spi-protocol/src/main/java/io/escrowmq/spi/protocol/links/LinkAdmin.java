@@ -16,8 +16,8 @@ public interface LinkAdmin {
   void register(String site);
 
   /**
-   * Skips the message that stops a queue. If the other site is the receiver, the command is
-   * delivered with that site's next report.
+   * Skips a message that cannot be copied and so blocks its queue. If the other site is the
+   * receiver, the skip is passed to that site with the next exchange of status reports.
    *
    * @param queue the stopped queue as {@link #find} returned it
    */
@@ -35,13 +35,14 @@ public interface LinkAdmin {
   /**
    * Removes a site and its consumer group.
    *
-   * @param forget whether to delete the site's positions too
+   * @param forget whether to also delete the records of how far the site's queues have been copied
    * @return false if there was nothing to remove
    */
   boolean remove(String site, boolean forget);
 
   /**
-   * Opens a topic that is copied from RocketMQ for sends, after the link has caught up.
+   * Makes a topic that is being copied from RocketMQ writable, after waiting for the link to catch
+   * up.
    *
    * @return false if no link copies the topic from RocketMQ
    */

@@ -44,7 +44,7 @@ public record LinkStatus(
    * @param oldestAgeMs the age of the oldest waiting message; 0 if none waits
    * @param missed the number of messages that the source deleted before they were copied
    * @param stopReason why the queue is stopped; empty if the queue is not stopped
-   * @param skippable whether a single message stops the queue
+   * @param skippable whether the queue is stopped by a single message, which an operator can skip
    */
   public record QueueStatus(
       Direction direction,

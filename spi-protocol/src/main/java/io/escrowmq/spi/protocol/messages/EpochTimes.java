@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
  */
 public final class EpochTimes {
 
-  /** March 1973 in milliseconds; in seconds, the year 5138. */
+  /**
+   * The smallest plausible time. Read as milliseconds it is March 1973; read as seconds, the year
+   * 5138.
+   */
   private static final long MIN_MS = 100_000_000_000L;
 
   /** The end of the year 9999 in every time zone. */
@@ -26,7 +29,10 @@ public final class EpochTimes {
   private static final int MAX_SHOWN_CHARS = 60;
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
 
-  /** An offset whose plus sign was not percent-encoded, and so was decoded as a space. */
+  /**
+   * Matches a time zone offset whose plus sign was not percent-encoded, and so was decoded as a
+   * space.
+   */
   private static final Pattern DECODED_PLUS =
       Pattern.compile("(?<=:\\d\\d|\\.\\d{1,9}) (?=\\d\\d:)");
 

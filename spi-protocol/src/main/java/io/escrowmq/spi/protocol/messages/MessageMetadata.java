@@ -33,7 +33,10 @@ public final class MessageMetadata {
 
   private MessageMetadata() {}
 
-  /** Returns the media type of the body, from whichever property its sender uses for that. */
+  /**
+   * Returns the media type of the body: the first present of {@code ce-datacontenttype}, {@code
+   * contentType} and {@code Content-Type}.
+   */
   public static Optional<String> contentType(Map<String, String> properties) {
     return Stream.of(CLOUD_EVENTS_CONTENT_TYPE, SPRING_CONTENT_TYPE, CONTENT_TYPE)
         .map(properties::get)

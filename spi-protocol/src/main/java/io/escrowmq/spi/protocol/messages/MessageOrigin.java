@@ -75,8 +75,8 @@ public final class MessageOrigin {
 
   /**
    * Returns all origin topics that a message names, starting with the topic from which its group
-   * read it. There are more if that topic held another group's dead letters, or if a stream
-   * produced the message.
+   * read it. The list has further entries if that topic was itself another group's dead-letter
+   * topic, or if a stream application derived the message from its inputs.
    *
    * @param topic the topic that contains the message
    */

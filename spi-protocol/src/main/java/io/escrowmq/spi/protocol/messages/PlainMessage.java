@@ -16,7 +16,7 @@ import java.util.Map;
  * A protocol-independent message. Consumers of every protocol receive such a message as if it had
  * been sent through their own protocol. Immutable, provided that the body is not modified.
  *
- * @param body the remaining bytes are the body
+ * @param body the body, from the buffer's position to its limit
  * @param tag the tag for filters; empty for none
  * @param keys the keys by which operators look up the message
  * @param orderingKey messages with the same key are delivered in order; empty for no ordering

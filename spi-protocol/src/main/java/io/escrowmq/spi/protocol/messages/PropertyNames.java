@@ -25,20 +25,20 @@ public final class PropertyNames {
   public static final String DEVICE = "EMQ_DEVICE";
 
   /**
-   * The client id of the device that sent the message. The server removes the property from all
-   * other messages.
+   * The client id of the device that sent the message. The server removes the property from
+   * messages that do not come from a device, so that it cannot be forged.
    */
   public static final String SENDER_CLIENT_ID = "mq-client-id";
 
   /**
-   * The user of the device that sent the message. The server removes the property from all other
-   * messages.
+   * The user of the device that sent the message. The server removes the property from messages
+   * that do not come from a device, so that it cannot be forged.
    */
   public static final String SENDER_USER = "mq-user";
 
   /**
-   * The sites that a message has left through links, in order and separated by commas. The server
-   * removes the property from all other messages.
+   * The sites from which links have copied the message, in order and separated by commas. The
+   * server removes the property from messages that do not arrive through a link.
    */
   public static final String LINK_VIA = "EMQ_VIA";
 

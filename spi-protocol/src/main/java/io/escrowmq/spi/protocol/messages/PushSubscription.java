@@ -79,9 +79,9 @@ public final class PushSubscription implements AutoCloseable {
     void failed(BrokerException reason);
 
     /**
-     * Returns the number of messages for which the consumer's connection has room. No more are
-     * leased at a time, whatever the credits. After returning 0, call {@link #resume} as soon as
-     * there is room. Called on any thread, and must not block.
+     * Returns the number of messages for which the consumer's connection has room. A pop leases at
+     * most this many messages, even if more credits are available. After returning 0, call {@link
+     * #resume} as soon as there is room. Called on any thread, and must not block.
      */
     default int room() {
       return Integer.MAX_VALUE;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A message that is leased to a consumer. An unsettled message is redelivered when the lease
- * expires. A late call about an older delivery has no effect, and the outcome reports that. Calls
- * may block for I/O before returning a stage, so make them on virtual threads.
+ * A message that is leased to a consumer. A message that is not acknowledged is redelivered when
+ * the lease expires. After a redelivery, calls on this instance have no effect and return {@code
+ * STALE}. Calls may block for I/O before returning a stage, so make them on virtual threads.
  *
  * @param attempt the number of deliveries to the group, including this one
  * @param delivery identifies this delivery, for protocols whose clients refer to it later

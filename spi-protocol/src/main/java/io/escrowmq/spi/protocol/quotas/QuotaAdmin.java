@@ -9,7 +9,10 @@ import java.util.Map;
  */
 public interface QuotaAdmin {
 
-  /** Returns the configured quotas: users before topics, and each default first. */
+  /**
+   * Returns the configured quotas: users before topics, and within each type the default quota
+   * first.
+   */
   Map<QuotaEntity, QuotaLimits> list();
 
   /** Returns the use of the limits of all recently active users and topics. Served from memory. */

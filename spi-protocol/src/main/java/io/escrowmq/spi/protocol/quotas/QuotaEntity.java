@@ -40,7 +40,10 @@ public record QuotaEntity(Type type, String name) implements Comparable<QuotaEnt
     return name.isEmpty();
   }
 
-  /** Returns the name in messages and audit records: {@code user ann} or {@code default user}. */
+  /**
+   * Returns the name as it appears in error messages and audit records: {@code user ann} or {@code
+   * default user}.
+   */
   public String text() {
     return isDefault() ? "default " + type.label() : type.label() + " " + name;
   }

@@ -17,7 +17,7 @@ public enum QuotaKind {
     this.unit = unit;
   }
 
-  /** Returns the words that follow a limit in a sentence. */
+  /** Returns the unit for error messages, such as "bytes per second in". */
   public String unit() {
     return unit;
   }

@@ -3,7 +3,7 @@ package io.escrowmq.spi.protocol.quotas;
 /**
  * The use of one limit on one broker. The totals begin again after ten minutes without traffic.
  *
- * @param entity never a default
+ * @param entity a specific user or topic, never the default entity
  * @param limit the limit in force, which may be inherited
  * @param current the amount per second during the last 10 to 20 seconds, or the open connections
  * @param total the messages or bytes that were counted; 0 for connections

@@ -93,7 +93,7 @@ public interface SagaDesk {
      * undone unless the pivot has already taken effect.
      */
     UNDECIDED,
-    /** The saga will complete, or has completed. */
+    /** The saga can no longer be cancelled: it will complete, or has completed. */
     TOO_LATE,
     /** This broker has no such saga. */
     NOT_FOUND

@@ -51,7 +51,7 @@ public record SagaDetails(
     CONFLICT,
     COMPLETE,
     UNDONE,
-    /** A step's service has announced a later reply. */
+    /** A step's service has reported that it is still working, and will reply later. */
     PENDING,
     /** An application has asked to cancel the saga. */
     CANCELLED

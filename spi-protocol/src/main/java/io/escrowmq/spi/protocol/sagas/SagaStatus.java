@@ -2,7 +2,10 @@ package io.escrowmq.spi.protocol.sagas;
 
 /** The status of a saga. Statuses that need an operator come first. The names are stored. */
 public enum SagaStatus {
-  /** A step that cannot be undone got no successful reply for 72 hours, and is no longer sent. */
+  /**
+   * A step that cannot be undone got no successful reply for 72 hours, and its command is no longer
+   * resent.
+   */
   PARKED,
   /** A step has failed ten times or more, and is still being retried. */
   FAILING,

@@ -17,7 +17,7 @@ public enum StepState {
   SETTLING,
   /** The step has taken effect. */
   DONE,
-  /** The step has no effect and never will. */
+  /** The step's service has refused the command, so the step has no effect and never will. */
   REFUSED,
   /** All steps are done, and this step has been asked to finalize its reservation. */
   CONFIRMING,

@@ -12,8 +12,8 @@ import java.util.List;
 public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defaults) {
 
   /**
-   * The user name of the list whose entries apply to every normal user, in addition to the user's
-   * own. The list takes only entries for device paths.
+   * The user name of a special list whose entries apply to every normal user, in addition to that
+   * user's own entries. This list may contain only entries for device paths.
    */
   public static final String ALL_DEVICES = "*";
 

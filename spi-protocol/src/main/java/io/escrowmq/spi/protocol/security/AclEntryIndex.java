@@ -71,7 +71,9 @@ record AclEntryIndex(
       String user,
       String clientId) {}
 
-  /** Returns the most specific entry of either kind that matches, or null if none does. */
+  /**
+   * Returns the most specific entry that matches, by name or as a path rule, or null if none does.
+   */
   @Nullable PolicyEntry decisive(PathRequest request) {
     PolicyEntry named = decisive(request.resource(), request.action(), request.from());
     if (pathRules.isEmpty() && sharedRules.isEmpty()) {

@@ -15,8 +15,9 @@ public interface Authority {
   boolean enforced();
 
   /**
-   * Whether a manual decision about a transaction requires two operators, in which case such
-   * operators may not act as producers of transactions. Does not change while the server runs.
+   * Whether a manual decision about a transaction requires two operators, in which case users with
+   * the role SETTLE may not act as producers of transactions. Does not change while the server
+   * runs.
    */
   boolean fourEyes();
 

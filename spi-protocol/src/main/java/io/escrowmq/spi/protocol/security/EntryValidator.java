@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds ACL entries that would not do what their authors mean. Stateless. */
+/**
+ * Detects ACL entries that are well-formed but would not match as intended, such as one with a
+ * misplaced wildcard. Stateless.
+ */
 public final class EntryValidator {
 
   private static final Set<Action> DEVICE_ACTIONS = Set.of(Action.PUB, Action.SUB, Action.ALL);

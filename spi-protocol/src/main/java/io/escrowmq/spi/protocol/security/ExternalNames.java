@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The names of operators whom a directory or an identity provider authenticates, as the audit
- * records and the four-eyes rule use them: {@code sso/} and the account's name in lower case.
+ * Builds the names of operators who log in through LDAP or OpenID Connect: {@code sso/} followed by
+ * the account's name in lower case. Audit records and the four-eyes rule use these names.
  */
 public final class ExternalNames {
 

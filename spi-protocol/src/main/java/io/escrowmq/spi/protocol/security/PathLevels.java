@@ -36,7 +36,8 @@ public final class PathLevels {
   }
 
   /**
-   * Whether a level of a filter has a wildcard that is not the whole level, or an early {@code #}.
+   * Whether a level of a filter has a wildcard that is not the whole level, or has {@code #}
+   * although it is not the last level.
    */
   public static boolean hasMisplacedWildcard(List<String> levels, int index) {
     String level = levels.get(index);

@@ -63,7 +63,7 @@ record PathRule(PolicyEntry entry, List<String> levels) {
       levels.set(levels.size() - 1, ONE);
     }
     if (pattern.match() != Match.FILTER && !levels.getLast().equals(ALL)) {
-      levels.add(ALL); // like every Topic entry, the entry covers the paths below it
+      levels.add(ALL); // a "Topic:" entry also covers all paths below its name
     }
     return new PathRule(entry, List.copyOf(levels));
   }

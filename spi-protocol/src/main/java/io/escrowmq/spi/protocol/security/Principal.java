@@ -123,8 +123,8 @@ public final class Principal {
   }
 
   /**
-   * Returns the principal of a client that has proved this name with a certificate. The client has
-   * the entries of this principal, but no secret and no role.
+   * Returns the principal of a client whose verified certificate has this common name. The client
+   * has the entries of this principal, but no secret and no role.
    */
   public Principal forCertificate(String commonName) {
     User certified = new User(commonName, Secret.NONE, User.Type.NORMAL, User.Status.ENABLED);
@@ -134,11 +134,12 @@ public final class Principal {
   /**
    * Returns the principal of a program that acts for this user, such as an SQL job. The program has
    * this user's name and quotas, no role, and those permissions in the scope that this user has.
-   * Its secret only signs requests. The secret is derived from this user's, so that no further
-   * secret is stored.
+   * The program's secret can sign requests, but is not accepted as a password. That secret is
+   * derived from this user's secret, so that no further secret is stored.
    *
    * @param login the name under which {@link Authority#principal} knows the program
-   * @param context a text on which the secret depends
+   * @param context a text that is mixed into the derived secret, so that changing it invalidates
+   *     the secret
    * @param scope permissions with one action each
    * @throws IllegalStateException unless {@link #canSign}
    */
@@ -357,7 +358,8 @@ public final class Principal {
   }
 
   /**
-   * Whether the user has the role and, for at least one of the actions, no ACL entry matches.
+   * Whether the role decides the request: the user has the role and, for at least one of the
+   * actions, no ACL entry matches that would override the role.
    *
    * @param from the peer's address
    */

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The resources to which an entry applies: {@code *} for all, {@code Topic:*} for all of a type,
  * {@code Topic:orders-*} for a prefix, and {@code Topic:orders} for one resource. A topic's name
  * may continue as a device path, with MQTT's wildcards and the placeholders {@code %u} and {@code
- * %c}; such a pattern also covers the paths below it. {@code Path:plant/+/temp} is exactly that
- * MQTT filter.
+ * %c}; such a pattern also covers the paths below it. In contrast, {@code Path:plant/+/temp}
+ * matches only the paths that the MQTT filter matches.
  *
  * @param type null for every type
  * @param match how names are compared

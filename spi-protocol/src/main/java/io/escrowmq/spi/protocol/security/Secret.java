@@ -53,7 +53,7 @@ public final class Secret {
     return text.isEmpty();
   }
 
-  /** Whether a text is the secret. The comparison takes constant time. */
+  /** Whether {@code guess} matches the secret or its hash. The comparison takes constant time. */
   public boolean is(String guess) {
     return hashed
         ? PasswordHash.parse(text).filter(hash -> hash.matches(guess)).isPresent()

@@ -3,8 +3,9 @@ package io.escrowmq.spi.protocol.tracing;
 import java.util.List;
 
 /**
- * A finished step of the server's work on traced messages. A span never names a transaction's
- * handle, because the handle is the secret with which a producer decides.
+ * A finished tracing span: one step of the server's work on messages that carry a trace context. A
+ * span never names a transaction's handle, because the handle is the secret that authorizes a
+ * commit or rollback.
  *
  * @param messages at least one message. The span is a child of the first message's context, and
  *     links to the others, which belong to the same transaction

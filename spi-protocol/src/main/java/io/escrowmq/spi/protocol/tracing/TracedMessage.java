@@ -6,8 +6,8 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
 
 /**
- * The facts that spans may reveal about a message whose producer records its trace. The body, the
- * keys and the other properties are left out on purpose, because they are the application's data.
+ * The metadata that a span reports about a message whose trace is sampled. The body, the keys and
+ * the other properties are left out on purpose, because they are the application's data.
  *
  * @param context the producer's context, which has the sampled flag
  * @param id the message id; empty if the message has none
@@ -25,7 +25,7 @@ public record TracedMessage(TraceContext context, QueueId queue, String id, int 
     id = id.length() > MAX_ID_LENGTH ? id.substring(0, MAX_ID_LENGTH) : id;
   }
 
-  /** Returns the facts, or empty unless the message has a valid context with the sampled flag. */
+  /** Extracts the metadata; empty unless the message has a valid context with the sampled flag. */
   public static Optional<TracedMessage> of(Message message) {
     return sampledContext(message.propertiesText())
         .map(context ->

@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param handle the transaction's handle, 32 hexadecimal digits
  * @param key the message's unique key
  * @param queue the message's destination queue, as {@code topic-number}
- * @param by the source of the event
+ * @param by the kind of party that caused the event, for example {@code PRODUCER} or {@code
+ *     OPERATOR}
  * @param identity the client id, user or rule
  * @param decision the decision of a {@code DECIDED} record
  * @param queueOffset the offset of the message that this decision made visible; -1 if there is

@@ -48,7 +48,8 @@ public interface CheckRulesDesk {
   record Entry(Scope scope, String name, Rules rules) {}
 
   /**
-   * Check-back rules. An empty field inherits the value of the wider scope.
+   * Check-back rules. An empty field inherits its value: a topic from the producer group, and a
+   * group from the cluster.
    *
    * @param first the time from the half message to the first check-back
    * @param interval the time from the first check-back to the second

@@ -16,8 +16,8 @@ public interface PullChecks {
   }
 
   /**
-   * Returns the message of one of the group's undecided transactions as an owned copy. Empty if the
-   * transaction does not exist or is a multi-message transaction.
+   * Returns the message of one of the group's undecided transactions, copied to the heap. Empty if
+   * the transaction does not exist or is a multi-message transaction.
    */
   default Optional<Message> message(String handle, String producerGroup) {
     throw new UnsupportedOperationException("this server does not show undecided messages");

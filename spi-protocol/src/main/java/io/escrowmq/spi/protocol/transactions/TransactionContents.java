@@ -13,8 +13,8 @@ public interface TransactionContents {
 
   /**
    * Returns the messages of an undecided transaction in sequence order, or none if no undecided
-   * transaction has the handle. The first messages include their contents as owned copies, up to 1
-   * MiB but at least one message; request the others by their sequence number.
+   * transaction has the handle. Only the first messages include their contents, up to 1 MiB in
+   * total but at least one message; for the others, call again with a higher {@code from}.
    *
    * @param from the first sequence number; 0 for a single-message transaction
    * @param contents the maximum number of messages that include their contents

@@ -24,8 +24,8 @@ public interface TransactionDesk {
   Trail trail(TrailQuery query);
 
   /**
-   * Decides a transaction manually. Under the four-eyes rule, proposes or confirms the decision
-   * instead.
+   * Decides a transaction manually. Under the four-eyes rule, the first operator's call only
+   * records a proposal, and a second operator's call with the same decision applies it.
    */
   Verdict decide(String handle, TransactionEntry.Decision decision, String operator, String reason);
 
@@ -152,7 +152,10 @@ public interface TransactionDesk {
     /** The transaction already has the opposite decision; nothing changed. */
     record Conflict(TransactionEntry.Decision recorded) implements Verdict {}
 
-    /** The transaction does not exist, or was decided longer ago than the decision retention. */
+    /**
+     * The transaction does not exist, or its decision has expired ({@code
+     * escrowmq.storage.decision-retention}).
+     */
     record NotFound() implements Verdict {}
 
     /** The proposal was recorded. A second operator must request the same decision. */

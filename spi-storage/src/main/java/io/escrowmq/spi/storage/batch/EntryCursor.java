@@ -62,7 +62,10 @@ public final class EntryCursor {
     return true;
   }
 
-  /** Returns the index of the entry, which is added to the batch's queue offset and position. */
+  /**
+   * Returns the index of the entry. Adding it to the batch's queue offset and position gives those
+   * of the entry.
+   */
   public int index() {
     return index;
   }
@@ -72,7 +75,7 @@ public final class EntryCursor {
     return flag;
   }
 
-  /** Returns the producer's time, in milliseconds since the epoch. */
+  /** Returns the send time by the producer's clock, in milliseconds since the epoch. */
   public long bornTimeMs() {
     return batch.envelope().bornTimeMs() + timeDeltaMs;
   }

@@ -22,7 +22,7 @@ final class EntryUnpacker {
   /** The envelope's fields before the body length. */
   private final byte[] head;
 
-  /** The topic with its length. */
+  /** The encoded topic name, prefixed with its length. */
   private final byte[] topic;
 
   /**

@@ -30,8 +30,9 @@ final class PayloadLayout {
   static final int SEQUENTIAL_IDS = 0x8;
 
   /**
-   * A flag in the second varint of an entry. The two low bits of that varint are flags, and the
-   * higher bits hold the length of the entry's properties.
+   * Set in an entry's second varint if the entry's born time differs from the envelope's. The two
+   * low bits of that varint are flags, and the higher bits hold the length of the entry's
+   * properties.
    */
   static final int HAS_TIME_DELTA = 0x1;
 

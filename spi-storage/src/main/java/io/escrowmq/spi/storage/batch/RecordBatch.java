@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordBatch {
 
-  /** The maximum number of entries. Stored positions depend on this value. */
+  /**
+   * The maximum number of entries. Must not change, because the positions of stored messages depend
+   * on it.
+   */
   public static final int MAX_ENTRIES = 256;
 
   /** The maximum size of a payload in bytes, both as stored and after decompression. */

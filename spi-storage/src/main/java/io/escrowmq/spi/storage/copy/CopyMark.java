@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
  */
 public final class CopyMark {
 
-  /** The table of the row; not copied. */
+  /** The table that holds the mark. A store copy skips this table. */
   public static final String TABLE = "storage-copy";
 
   private static final Bytes KEY = Bytes.utf8("unfinished");

@@ -169,9 +169,9 @@ public final class StoreCopy {
 
   /**
    * Returns the status with the position that the released message has in the target. The lookup
-   * takes two reads and is skipped for transactions, because their audit records already identify
-   * their messages. The sign bit of the hold id is never set for a transaction, and always set for
-   * an id that is derived from a key.
+   * takes two reads, so it is done only for hold ids with the sign bit set, which include all ids
+   * derived from an idempotency key. A transaction's id never has that bit; its audit record
+   * already identifies its message.
    */
   private HoldStatus inTarget(DecidedHold decided) {
     HoldStatus status = decided.status();

@@ -56,7 +56,7 @@ public abstract class AssembledStorage implements Storage {
     return Set.of(Capability.PUSH_NOTIFICATIONS);
   }
 
-  /** Returns the failures that local files survive. */
+  /** Returns the kinds of failure that a write to local files survives at this durability. */
   @Override
   public Set<Mishap> survives(Durability durability) {
     return switch (durability) {

@@ -1,15 +1,18 @@
 package io.escrowmq.spi.storage.engine;
 
-/** Scales buffers and caches down with the heap, so that one setting sizes a small server. */
+/**
+ * Shrinks buffers and caches in proportion to a small heap, so that a small server needs only a
+ * lower heap size and no other settings.
+ */
 public final class HeapScaling {
-  /** The smallest heap with which everything has its full size. */
+  /** From this heap size on, buffers and caches have their full size. */
   private static final long FULL_SIZE_HEAP_BYTES = 512L << 20;
 
   private static final int MAX_DIVISOR = 8;
 
   private HeapScaling() {}
 
-  /** Returns a size for this JVM's heap. A power of two stays a power of two. */
+  /** Divides a buffer's full size by 1, 2, 4 or 8, depending on this JVM's maximum heap size. */
   public static long scale(long fullBytes) {
     return scale(fullBytes, Runtime.getRuntime().maxMemory());
   }

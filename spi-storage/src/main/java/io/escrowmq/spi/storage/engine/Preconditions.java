@@ -23,10 +23,15 @@ public final class Preconditions {
   /** The engine's view of the rows and holds against which preconditions are evaluated. */
   public interface Known {
 
-    /** Returns the row, if it exists. The value is needed only for the lease table. */
+    /**
+     * Returns the row, if it exists. Only the version is used, except for rows of the lease table,
+     * whose value holds the epoch.
+     */
     Optional<TableRow> row(String table, Bytes key);
 
-    /** Returns the status of a hold id. A decision beyond the decision retention is unknown. */
+    /**
+     * Returns the status of a hold id. The status is unknown once the hold's decision has expired.
+     */
     HoldStatus status(HoldId id);
   }
 

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Lets one thread park until other threads have work for it. Raising the signal is cheap while that
  * thread is running.
  *
- * <p>Each side writes and then reads the other side's write; the fences keep each write before the
- * following read. Without the fences, a processor could reorder the read first, and the waiter
- * could miss its wake-up.
+ * <p>The waiter sets {@code waiter} and then tests its condition; a raising thread makes the
+ * condition true and then reads {@code waiter}. The fences keep a processor from moving either read
+ * before the preceding write, which could make the waiter miss its wake-up.
  */
 public final class Signal {
 
@@ -25,8 +25,8 @@ public final class Signal {
   }
 
   /**
-   * Wakes the waiter unless another thread is about to do so. A thread that makes the supplier
-   * return true must raise the signal after the supplier stops returning true.
+   * Wakes the waiter unless {@code raisedSoon} reports that another thread is about to do so. That
+   * other thread must call {@code raise} after it has made {@code raisedSoon} false again.
    */
   public void raiseUnless(BooleanSupplier raisedSoon) {
     VarHandle.fullFence();

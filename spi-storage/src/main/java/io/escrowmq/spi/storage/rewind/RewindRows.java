@@ -24,7 +24,10 @@ public final class RewindRows {
   private static final int MAX_QUEUES_PER_ROW = 500;
   private static final int HEADER_BYTES = 2 + 2 * Long.BYTES;
 
-  /** UTF-8 needs at most three bytes for one {@code char}. */
+  /**
+   * The maximum size of one queue's entry. UTF-8 needs at most three bytes per {@code char} of the
+   * topic.
+   */
   private static final int MAX_QUEUE_BYTES =
       Short.BYTES + 3 * QueueId.MAX_TOPIC_LENGTH + Integer.BYTES + 2 * Long.BYTES;
 

@@ -9,8 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A store went back in time, as after the promotion of a standby that was behind, or a restore. New
- * messages reuse the offsets of the lost messages. Times are milliseconds since the epoch.
+ * Describes a rewind: the store has lost its newest writes, for example because a lagging standby
+ * database was promoted or a backup was restored. New messages reuse the offsets of the lost
+ * messages. Times are milliseconds since the epoch.
  *
  * @param atMs the store time at which the engine noticed the rewind; identifies the rewind
  * @param keptUntilMs the store time of the newest write that the store still has
@@ -53,7 +54,10 @@ public record StoreRewind(
     return queues.getOrDefault(queue, QueueBounds.EMPTY).min();
   }
 
-  /** Whether a consumer may have reached the position by reading messages that were lost. */
+  /**
+   * Whether a consumer may have reached the queue offset {@code position} by reading messages that
+   * were lost.
+   */
   public boolean mayFollowLostMessages(QueueId queue, long position) {
     QueueBounds lost = queues.getOrDefault(queue, QueueBounds.EMPTY);
     return position > lost.min() && (!exact || position <= lost.max());
