@@ -28,8 +28,8 @@ record CheckedDeviceAdmin(DeviceDesk admin, PermissionChecker permissionChecker)
   }
 
   /**
-   * Ending a session discards its pending messages, so the call is rejected if an ACL entry denies
-   * the caller any topic.
+   * Ends a session, which discards its pending messages of any topic. The call is therefore
+   * rejected if the caller has an ACL entry that denies a topic or device path.
    */
   @Override
   public boolean end(String user, String clientId) {
@@ -56,8 +56,8 @@ record CheckedDeviceAdmin(DeviceDesk admin, PermissionChecker permissionChecker)
   }
 
   /**
-   * A filter may match any path, so the call is rejected if an ACL entry denies the caller any
-   * topic.
+   * Deletes retained messages. A filter may match any path, so the call is rejected if the caller
+   * has an ACL entry that denies a topic or device path.
    */
   @Override
   public long deleteRetained(String filter) {
