@@ -57,7 +57,8 @@ final class CheckBackSender {
   private long tickets;
 
   /**
-   * @param onAttributesChanged notified of the handles whose attributes changed
+   * @param onAttributesChanged called with the handle of each transaction whose stored {@code
+   *     HoldAttributes} may have changed
    * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckBackSender(
@@ -124,8 +125,9 @@ final class CheckBackSender {
 
   /**
    * Abandons check-backs whose channel did not complete in time; no attempt is counted for them. A
-   * write is never abandoned, however slow: until it completes, the hold appears unchecked, so the
-   * same check-back would be sent again or the same transaction parked twice.
+   * write to the store is never abandoned, however slow: until the write completes, the hold
+   * appears unchecked, so the same check-back would be sent again or the same transaction parked
+   * twice.
    */
   private void abandonTimedOut(long nowMs) {
     // A ticket dated in the future was issued before the clock was set back.
@@ -181,8 +183,8 @@ final class CheckBackSender {
     try {
       entry = storage.escrow().get(handle.holdId()).map(HeldMessage::entry);
     } catch (StorageException.Corrupt e) {
-      // The corruption is reported when the scan, which knows the hold's position, reaches this
-      // hold.
+      // Not reported here. CheckScheduler's scan also reaches this hold, and has the entry that is
+      // needed to report and postpone it.
       return;
     }
     if (entry.isEmpty() || entry.get().kind() != HoldKind.TRANSACTION) {
@@ -240,7 +242,10 @@ final class CheckBackSender {
         });
   }
 
-  /** An action on a hold, which runs while no other action is in flight for that hold. */
+  /**
+   * A check-back, parking or rollback of one transaction. At most one such action is in flight for
+   * each transaction.
+   */
   private interface Action {
     CompletionStage<Void> begin(HeldMessage held, Ticket ticket);
   }

@@ -43,7 +43,10 @@ final class CheckScheduler implements AutoCloseable {
 
   private static final int FIRST_PAGE = 256;
 
-  /** The maximum page size, about 2 MB. Engines scan their memory once for each page. */
+  /**
+   * The maximum number of holds in a page, about 2 MB. Pages are large because an engine scans its
+   * in-memory holds once for each page.
+   */
   private static final int MAX_PAGE = 4096;
 
   private static final int MAX_ENTRIES_PER_RUN = 20_000;
@@ -55,7 +58,7 @@ final class CheckScheduler implements AutoCloseable {
   private static final long MAX_SWEEP_GAP_MS = 600_000;
   private static final int SWEEP_GAP_FACTOR = 10;
 
-  /** How long closing waits for a round that is in progress. */
+  /** How long {@code close} waits for a run of the scheduler that is in progress. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Comparator<HoldEntry> DUE_ORDER =
@@ -75,7 +78,8 @@ final class CheckScheduler implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param onAttributesChanged notified of the handles whose attributes changed
+   * @param onAttributesChanged called with the handle of each transaction whose stored {@code
+   *     HoldAttributes} may have changed
    * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckScheduler(
@@ -132,7 +136,7 @@ final class CheckScheduler implements AutoCloseable {
     if (thread.isAlive()) {
       try {
         if (!thread.join(CLOSE_TIMEOUT)) {
-          thread.interrupt(); // the store is unresponsive, or only serves another server
+          thread.interrupt(); // the store hangs, or another server has taken it over
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -153,8 +157,8 @@ final class CheckScheduler implements AutoCloseable {
   }
 
   /**
-   * Reports that the clock was set back. Check-backs that were scheduled before will soon be moved
-   * earlier.
+   * Reports that the clock was set back. The next runs move the check-backs that were scheduled
+   * before that step to an earlier time.
    */
   void onClockSetBack(ClockStep step) {
     sender.correction().begin(step);
@@ -241,7 +245,9 @@ final class CheckScheduler implements AutoCloseable {
     return false;
   }
 
-  /** Sweeps one page. Returns true if no hold remains behind the front. */
+  /**
+   * Sweeps one page. Returns true if the sweep has reached the front cursor or the last due hold.
+   */
   private boolean sweepPage(long nowMs, int limit) {
     List<HoldEntry> page = due(sweep.cursor, nowMs, limit);
     for (HoldEntry entry : page) {

@@ -5,7 +5,7 @@ package io.escrowmq.tx;
  * future, and must be moved earlier by the same amount.
  *
  * @param backMs the size of the step, in milliseconds
- * @param fromMs the clock's time, before the step, at which this process began to schedule by it
+ * @param fromMs the start time of this process, according to the clock before the step
  * @param atMs the clock's time immediately after the step
  */
 public record ClockStep(long backMs, long fromMs, long atMs) {
@@ -13,7 +13,7 @@ public record ClockStep(long backMs, long fromMs, long atMs) {
   /**
    * Returns the amount by which a scheduled time must be moved earlier.
    *
-   * @param plannedAtMs the clock's time when the time was scheduled, in milliseconds since the
+   * @param plannedAtMs the clock's reading at the moment of scheduling, in milliseconds since the
    *     epoch
    * @param nowMs the clock's current time
    * @return the amount in milliseconds; 0 if the time was scheduled after the step, or by another

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes the marker rows of committed delayed messages when they are no longer needed: once a
- * message is released, the store itself remembers the decision. Owned by the scheduler's thread.
+ * Deletes obsolete commit markers. A marker is a row that records the commit of a delayed message
+ * while that message is still held. Once the message is released, the store itself remembers the
+ * decision. Owned by the scheduler's thread.
  */
 final class CommitMarkerCleaner {
 
@@ -44,7 +45,7 @@ final class CommitMarkerCleaner {
     this.events = events;
   }
 
-  /** Returns the value of a row: the commit time and the delivery time of the message. */
+  /** Encodes the value of a marker row: the commit time and the delivery time of the message. */
   static Bytes value(long nowMs, long deliverAtMs) {
     return Bytes.wrap(
         ByteBuffer.allocate(2 * Long.BYTES).putLong(nowMs).putLong(deliverAtMs).array());
@@ -58,7 +59,8 @@ final class CommitMarkerCleaner {
   /**
    * Continues the scan of all rows; a new scan starts every minute. Blocks for the reads.
    *
-   * @return completes when the obsolete rows are deleted, with false if none were
+   * @return completes when the obsolete rows are deleted, with false if there were no such rows or
+   *     the deletion failed
    */
   CompletableFuture<Boolean> cleanUp(long nowMs) {
     if (!unfinished() && nowMs < nextMs && nextMs - nowMs <= INTERVAL_MS) {

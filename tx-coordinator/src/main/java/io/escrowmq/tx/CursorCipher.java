@@ -10,9 +10,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts cursors, because the position of a listing may be the handle of a transaction that the
- * caller may not see. Uses AES-GCM with a nonce that is derived from the plaintext, so that equal
- * positions have equal cursors and no nonce is used for two plaintexts. Thread-safe.
+ * Encrypts the pagination cursors of transaction listings, because a cursor may contain the handle
+ * of a transaction that the caller may not see. Uses AES-GCM with a nonce that is derived from the
+ * plaintext, so that equal positions have equal cursors and no nonce is used for two plaintexts.
+ * Thread-safe.
  */
 final class CursorCipher {
 

@@ -27,7 +27,10 @@ record DecisionAuthorizer(
         .ifPresent(it -> it.ask(open.queue().topic(), open.attributes().producerGroup()));
   }
 
-  /** Reads the state of the transaction, and checks that the caller may see it. Blocks. */
+  /**
+   * Reads the state of the transaction, and checks that the caller has permission for the
+   * transaction's topic and producer group. Blocks.
+   */
   TransactionState read(DecisionRequest request) {
     TransactionState known = reader.read(request.handle());
     if (known instanceof TransactionState.Open open) {

@@ -77,8 +77,8 @@ public final class DecisionLoop {
   }
 
   /**
-   * The rules for one kind of request. They must not block, and an exception from them fails the
-   * request.
+   * Decides the next step for one kind of request. Must not block, except under {@code
+   * runBlocking}. An exception fails the request.
    */
   @FunctionalInterface
   public interface Rules<F, R> {
@@ -112,7 +112,7 @@ public final class DecisionLoop {
 
   /**
    * Runs the loop, starting with a state that is already known. If that state is stale, the first
-   * write fails.
+   * write fails its precondition, and the state is read again.
    */
   <F, R> CompletionStage<R> run(F known, Supplier<F> reader, Rules<F, R> rules) {
     return execute(rules.decide(known, 1), reader, rules, 1);

@@ -53,7 +53,8 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   }
 
   /**
-   * @param timeout the timeout of a check-back, after which its slot is freed
+   * @param timeout the timeout of a check-back, after which the check-back no longer counts against
+   *     the check's limit of concurrent requests
    */
   public ExternalCheckChannel(
       Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time, Duration timeout) {

@@ -28,7 +28,10 @@ final class GroupCheckRateLimiters {
     this.channel = channel;
   }
 
-  /** Starts a run, in which each group's reachability is queried again, once. */
+  /**
+   * Starts a run of the scheduler. In each run, the channel is asked at most once whether a group
+   * is reachable.
+   */
   void beginRun() {
     observed.clear();
   }
@@ -81,8 +84,8 @@ final class GroupCheckRateLimiters {
   }
 
   /**
-   * Sets the waiting flag before querying the channel, so that a member that connects in between is
-   * not missed.
+   * Returns whether the group is reachable. Adds the group to {@code waiting} before querying the
+   * channel, so that a member that connects in between is not missed.
    */
   private boolean observe(String group) {
     waiting.add(group);

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Tracks when transactions are due for a check-back, per producer group, so that one group's
  * check-back does not wait until the scan of the store has passed a million transactions of another
- * group. The entries are bounded hints: the scan finds transactions that are missing here, and an
- * entry may refer to a transaction that is already decided or checked. When the limit is reached,
- * the group with the most entries loses its latest ones. Thread-safe.
+ * group. The entries are only hints, and their number is limited: the scan finds transactions that
+ * are missing here, and an entry may refer to a transaction that is already decided or checked.
+ * When the limit is reached, the group with the most entries loses its latest ones. Thread-safe.
  */
 final class GroupCheckSchedule {
 
@@ -41,14 +41,17 @@ final class GroupCheckSchedule {
    */
   static final int TRACKING_THRESHOLD = 5_000;
 
-  /** The sets are modified only inside the map's atomic methods. */
+  /**
+   * The entries of each producer group. A set is modified only inside the map's atomic methods,
+   * such as {@code compute}.
+   */
   private final ConcurrentHashMap<String, TreeSet<Entry>> groups = new ConcurrentHashMap<>();
 
   private final AtomicInteger size = new AtomicInteger();
 
   /**
-   * The number of transactions that are known to be undecided. Those of another server may be
-   * missing.
+   * The number of transactions that are known to be undecided. Transactions that another server
+   * began on the same store may not be counted.
    */
   private final AtomicLong open;
 

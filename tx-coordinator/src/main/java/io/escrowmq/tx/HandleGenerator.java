@@ -11,10 +11,11 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 
 /**
- * Generates handles: an HMAC-SHA256 of the producer group, topic, unique key, incarnation and
- * checksums of the body, keyed with the server's secret. A retried half message therefore finds its
- * first hold, and a client cannot guess the handle of another client's transaction. All handles of
- * a unique key begin with the same {@link KeyPrefix}. Thread-safe.
+ * Generates handles: an HMAC-SHA256 of the producer group, topic, unique key, incarnation (the
+ * number of resends after a rollback) and checksums of the body, keyed with the server's secret. A
+ * retried half message therefore finds its first hold, and a client cannot guess the handle of
+ * another client's transaction. All handles of a unique key begin with the same {@link KeyPrefix}.
+ * Thread-safe.
  */
 final class HandleGenerator {
 
@@ -42,8 +43,8 @@ final class HandleGenerator {
   TxHandle of(HalfMessage half, String uniqueKey, int incarnation) {
     Mac mac = macOf(half.producerGroup(), half.queue().topic(), uniqueKey);
     // Uses two 32-bit checksums instead of the body, whose digest would cost more than all other
-    // work on a half message. They only need to distinguish the bodies that one group sends under
-    // one key.
+    // work on a half message. The checksums only need to distinguish the bodies that one group
+    // sends under one key.
     mac.update(
         ByteBuffer.allocate(4 * Integer.BYTES)
             .putInt(incarnation)
@@ -81,13 +82,14 @@ final class HandleGenerator {
   }
 
   /**
-   * Derives a 32-byte key for another purpose. The key is the same on every server of the store.
+   * Derives a 32-byte key from the server's secret for the named purpose, such as encrypting
+   * cursors. The key is the same on every server of the store.
    */
   byte[] keyFor(String purpose) {
     return macOf("key", purpose).doFinal();
   }
 
-  /** Returns a digest as 32 hexadecimal digits. */
+  /** Returns the first 16 bytes of the SHA-256 digest as 32 hexadecimal digits. */
   static String digest(byte[] bytes) {
     return HexFormat.of().formatHex(shortDigest(bytes));
   }

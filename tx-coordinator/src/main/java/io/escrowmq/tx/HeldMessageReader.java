@@ -60,7 +60,10 @@ public final class HeldMessageReader {
     return parts;
   }
 
-  /** Returns the first message of a multi-message transaction that has the given key. */
+  /**
+   * Returns the hold id of the transaction's first message whose KEYS contain the given key. For
+   * multi-message transactions.
+   */
   Optional<HoldId> firstWith(TxHandle transaction, String key) {
     return members.read(transaction).members().keySet().stream()
         .map(sequence -> handleGenerator.member(transaction, sequence))

@@ -31,7 +31,7 @@ import java.util.Optional;
  * @param lastAskedAtMs the time of the last check-back; 0 if there was none
  * @param messageRules the message's overrides of the rules of its topic, group and cluster
  * @param agesFromMs the time from which the transaction's age counts: its arrival or its last
- *     re-arming, in milliseconds since the epoch
+ *     re-arming (an operator's restart of the check-backs), in milliseconds since the epoch
  */
 record HoldAttributes(
     String producerGroup,
@@ -51,10 +51,10 @@ record HoldAttributes(
   private static final byte MAGIC = 0x54;
   private static final byte VERSION = 1;
 
-  /** Version 1, followed by the message's own rules. */
+  /** The layout of version 1, followed by the message's own check-back rules. */
   private static final byte VERSION_WITH_RULES = 2;
 
-  /** Version 2, followed by the time from which the age counts. */
+  /** The layout of version 2, followed by {@code agesFromMs}. */
   private static final byte VERSION_REARMED = 3;
 
   private static final int RULES_BYTES = 3 * Integer.BYTES;
@@ -63,8 +63,8 @@ record HoldAttributes(
   private static final int KEPT_CHARACTERS = 40;
 
   /**
-   * Returns the attributes of a new hold. Strings that are too long are shortened but stay
-   * recognizable.
+   * Returns the attributes of a new hold. A long unique key or client id is replaced by its prefix
+   * and a digest.
    */
   static HoldAttributes fresh(
       HalfMessage half, MessageCheckRules own, long nowMs, long firstCheckAtMs) {
@@ -119,7 +119,7 @@ record HoldAttributes(
         agesFromMs - step.earlierMs(agesFromMs, nowMs));
   }
 
-  /** Whether the half message has the same group and unique key. */
+  /** Whether the half message has the same producer group and unique key as this hold. */
   boolean sameOrigin(HalfMessage half) {
     return producerGroup.equals(half.producerGroup())
         && uniqueKey.equals(shortened(half.uniqueKey().orElse("")));
@@ -187,7 +187,10 @@ record HoldAttributes(
     return messageRules.equals(MessageCheckRules.NONE) ? VERSION : VERSION_WITH_RULES;
   }
 
-  /** Decodes the attributes. Returns empty if a different feature wrote the hold. */
+  /**
+   * Decodes the attributes. Returns empty if the bytes are not a transaction's attributes, as for a
+   * plain delayed message.
+   */
   static Optional<HoldAttributes> decode(Bytes bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes.toArray());
     if (in.remaining() < FIXED_BYTES + 4 || in.get() != MAGIC) {

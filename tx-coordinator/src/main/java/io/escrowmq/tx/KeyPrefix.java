@@ -9,15 +9,15 @@ import java.util.zip.CRC32C;
  * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the
  * time at which an official client generated the key, and a checksum. The holds of a key are
  * therefore adjacent in a store and can be found without scanning others. Holds created at the same
- * time are adjacent too, which is cheaper: stores keep their entries by id in sorted files or
- * trees, where access to neighbors costs a fraction of random access. The prefix is not secret,
- * because it can be computed from the key.
+ * time are adjacent too. That speeds up the store, which sorts holds by id in files or trees, where
+ * access to neighbors costs a fraction of random access. The prefix is not secret, because it can
+ * be computed from the key.
  *
  * @param bits the prefix, which is not negative
  */
 record KeyPrefix(long bits) {
 
-  /** The number of bits in a handle's first number that do not depend on the key. */
+  /** The number of low bits in {@code TxHandle.a} that follow the prefix. */
   private static final int REST_BITS = 16;
 
   private static final long REST_MASK = (1L << REST_BITS) - 1;
@@ -35,7 +35,10 @@ record KeyPrefix(long bits) {
   private static final int TIME_FROM_END = 12;
   private static final int COUNTER_FROM_END = 4;
 
-  /** Returns the prefix of a key, which may already be shortened for a hold's attributes. */
+  /**
+   * Returns the prefix of a unique key. The result is the same for the full key and for the form
+   * that {@code HoldAttributes.shortened} returns.
+   */
   static KeyPrefix of(String uniqueKey) {
     String key = HoldAttributes.shortened(uniqueKey);
     CRC32C sum = new CRC32C();
@@ -52,8 +55,8 @@ record KeyPrefix(long bits) {
   }
 
   /**
-   * Returns the first number of a handle: this prefix, followed by the low bits of the given
-   * number.
+   * Returns a value for {@code TxHandle.a}: this prefix, followed by the low 16 bits of {@code
+   * rest}.
    */
   long prependTo(long rest) {
     return bits << REST_BITS | rest & REST_MASK;

@@ -54,7 +54,10 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
   record DecisionBatch(
       WriteBatch batch, SortedMap<Integer, Integer> holds, SortedMap<Integer, Integer> changes) {
 
-    /** Returns the members that are registered but that the store does not hold. */
+    /**
+     * Returns the sequence numbers of the members that have a row in the transaction's table, but
+     * no hold in the store.
+     */
     List<Integer> missing(WriteReceipt receipt) {
       return holds.entrySet().stream()
           .filter(hold -> {
@@ -115,7 +118,7 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
             MultiMessageRows.registerValue()));
   }
 
-  /** The index of the hold in the batch of {@link #add}. */
+  /** The index of the {@code Mutation.Hold} in the batch that {@link #add} returns. */
   static final int HOLD_IN_ADD = 2;
 
   /** Returns the batch that deletes the row of a message that could not be held. */
@@ -246,8 +249,8 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
   }
 
   /**
-   * Returns the transaction to which a message belongs, or empty if the hold belongs to another
-   * feature.
+   * Returns the transaction to which a message belongs, or empty if the attributes are not those of
+   * a member of a multi-message transaction.
    */
   static Optional<TxHandle> transactionOf(Bytes attributes) {
     ByteBuffer in = ByteBuffer.wrap(attributes.toArray());

@@ -23,7 +23,7 @@ final class MultiMessageCommitReader {
 
   /**
    * The number of a transaction's latest audit records that are searched for its decision. The
-   * decision is among them unless many conflicting requests followed it.
+   * decision is among these records unless at least this many conflicting requests followed it.
    */
   private static final int MAX_RECORDS = 64;
 
@@ -71,7 +71,8 @@ final class MultiMessageCommitReader {
   }
 
   private Placed placed(TxHandle transaction, int sequence) {
-    // A message without a location was recalled while it waited for its delivery time.
+    // A committed message that is neither released nor held was recalled while it waited for its
+    // delivery time.
     return found(transaction, sequence).orElse(new Placed(sequence, -1, 0));
   }
 

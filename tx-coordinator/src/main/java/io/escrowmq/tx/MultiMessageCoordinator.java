@@ -158,8 +158,8 @@ public final class MultiMessageCoordinator {
   }
 
   /**
-   * Applies the decision of a caller that treats the transaction as a single message. The decision
-   * covers all its messages.
+   * Applies a decision that arrived through the single-message API, for example from an operator or
+   * a check-back. The decision covers all messages of the transaction.
    *
    * @param anchor the recently read state of the anchor
    */
@@ -230,8 +230,8 @@ public final class MultiMessageCoordinator {
   /**
    * The stored state that is read before a message is added.
    *
-   * @param same the message that already has the sequence number
-   * @param repeated whether that message is the one to add
+   * @param same the already added message with the same sequence number, if any
+   * @param repeated whether {@code same} equals the message to add, so that the request is a retry
    */
   private record AddState(
       TransactionState known,
@@ -287,8 +287,8 @@ public final class MultiMessageCoordinator {
       effects.events().spans().added(message, startMs);
       return new Step.Complete<>(new Added(message.queue().queue(), false));
     }
-    // The message could not be held, because its hold id is taken. An earlier transaction had the
-    // same key, and the store remembers a delayed message longer than its transaction.
+    // The message could not be held, because its hold id is taken. That happens if a forgotten
+    // transaction had the same key, and the store still remembers one of its delayed messages.
     return new Step.Write<>(
         MultiMessageBatches.remove(transaction, message.sequence()),
         _ -> {
@@ -299,14 +299,15 @@ public final class MultiMessageCoordinator {
   /**
    * The stored state that is read before a transaction is decided.
    *
-   * @param register empty unless the transaction is open
+   * @param register the messages that were added; empty unless the transaction is open
    * @param placed for a repeated commit that names its messages, the messages that were committed
    */
   private record EndState(
       TransactionState known, MultiMessageRows.Register register, List<Placed> placed) {}
 
   private EndState readState(DecisionRequest request) {
-    // Reads the register first, because its version proves that no message was added afterwards.
+    // Read the list of added messages first. The decision's batch requires that list's version, and
+    // so fails if a message is added after this read.
     MultiMessageRows.Register register = rows.read(request.handle());
     TransactionState known = reader.read(request.handle());
     effects.events().spans().load(request.handle());

@@ -21,9 +21,9 @@ import java.util.TreeMap;
  * docs/formats/transaction-attributes.md}:
  *
  * <ul>
- *   <li>the register row: the key is int64 a, int64 b of the handle; the value is int8 version.
- *       Every addition rewrites this row, so its version in the store shows whether a decision saw
- *       all messages;
+ *   <li>the register row: the key is int64 a, int64 b of the handle; the value is the int8 format
+ *       version. Adding a message rewrites this row, so the row's version in the store shows
+ *       whether a decision saw all messages;
  *   <li>one row per message: the key is int64 a, int64 b, int32 sequence; the value is int8
  *       version, int64 deliver at, int32 queue, 16 bytes digest, then the topic in UTF-8.
  * </ul>
@@ -111,8 +111,8 @@ record MultiMessageRows(Storage storage) {
   }
 
   /**
-   * Reads all messages that had been added when the version was read, and possibly later ones.
-   * Blocks.
+   * Reads the register row's version, and then the messages. The result has all messages of that
+   * version, and possibly some that were added later. Blocks.
    */
   Register read(TxHandle transaction) {
     long version = version(transaction);

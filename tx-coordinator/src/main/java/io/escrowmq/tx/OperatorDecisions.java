@@ -42,8 +42,8 @@ public final class OperatorDecisions {
   private static final int MAX_LISTED = 1000;
 
   /**
-   * Limits the cleanup after a decision, so that a series of decisions does not scan all proposals
-   * each time.
+   * The number of proposals that are checked for expiry after a decision. The number is small, so
+   * that a series of decisions does not scan all proposals each time.
    */
   private static final int MAX_SWEPT = 16;
 
@@ -65,7 +65,7 @@ public final class OperatorDecisions {
   }
 
   /**
-   * The configuration of the four-eyes rule.
+   * The configuration of the four-eyes rule, under which a manual decision needs two operators.
    *
    * @param required true if a decision needs a second, different operator
    * @param window how long a proposal waits for the second operator
@@ -83,7 +83,8 @@ public final class OperatorDecisions {
   }
 
   /**
-   * Decides, proposes or confirms.
+   * Applies an operator's decision. Under the four-eyes rule, the first call only stores a
+   * proposal, and a second operator's call with the same decision applies it.
    *
    * @param operator the operator's name, 1 to {@link #MAX_OPERATOR_LENGTH} characters
    * @param reason the reason, 1 to {@link #MAX_REASON_LENGTH} characters and not blank
@@ -101,8 +102,8 @@ public final class OperatorDecisions {
                 (voteState, _) -> vote(handle, decision, voter, voteState)));
     return switch (vote) {
       case Vote.Waiting it -> it.verdict();
-      // The transaction is decided or unknown. The coordinator reports that and records any
-      // conflict, but cannot decide anything.
+      // The transaction is already decided or unknown, so end() cannot bypass the second operator.
+      // It only reports the state and records any conflict.
       case Vote.Closed _ -> end(handle, decision, operator, reason);
       case Vote.Agreed it -> {
         Proposal proposal = it.row().proposal();
@@ -127,7 +128,7 @@ public final class OperatorDecisions {
   }
 
   /**
-   * Withdraws a proposal of any operator.
+   * Withdraws the transaction's proposal, even if another operator made it.
    *
    * @return false if there is no proposal
    */
@@ -278,7 +279,7 @@ public final class OperatorDecisions {
               DecisionRequest.fromProducerDecision(it.decision()).orElseThrow(), it.repeated());
       case Ended.Conflict it ->
           new Verdict.Conflict(DecisionRequest.fromProducerDecision(it.recorded()).orElseThrow());
-      // Reveals nothing about another group's transaction.
+      // WrongGroup is reported as NotFound, to reveal nothing about another group's transaction.
       case Ended.NotFound _, Ended.WrongGroup _ -> new Verdict.NotFound();
       case Ended.StillOpen _ ->
           throw new IllegalStateException("unexpected result of a decision: " + ended);

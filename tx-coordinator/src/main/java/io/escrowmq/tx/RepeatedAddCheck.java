@@ -10,15 +10,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Recognizes a repeated add whose digest differs from that of the first attempt. The digest covers
- * the properties as text, but each attempt may have its own trace context, and its own order of
- * properties. Stateless.
+ * Recognizes a retried request to add a message to a transaction, even if the retry's digest
+ * differs from that of the first attempt. The digest covers the properties as text, but each
+ * attempt may have its own trace context, and its own order of properties. Stateless.
  */
 final class RepeatedAddCheck {
 
   private RepeatedAddCheck() {}
 
-  /** Returns whether the entry is the held message, apart from trace context and order. */
+  /**
+   * Returns whether the entry equals the held message, ignoring the trace context and the order of
+   * properties.
+   */
   static boolean repeats(MultiMessageEntry entry, Message held) {
     Map<String, String> sent = withoutTrace(entry.properties());
     Map<String, String> stored = withoutTrace(held.propertiesText());

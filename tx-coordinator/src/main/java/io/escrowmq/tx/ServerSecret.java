@@ -22,7 +22,8 @@ public final class ServerSecret {
   private ServerSecret() {}
 
   /**
-   * Derives a key for another purpose, which reveals nothing about the secret. Blocks.
+   * Derives a key for the named purpose from the secret. The derived key reveals nothing about the
+   * secret. Blocks.
    *
    * @return empty if the store never had a coordinator
    */

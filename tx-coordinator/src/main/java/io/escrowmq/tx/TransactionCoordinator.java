@@ -133,7 +133,10 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new HeldMessageReader(storage, handleGenerator);
   }
 
-  /** Returns the rules with which groups and topics override those of the cluster. */
+  /**
+   * Returns the registry of check-back rules: the cluster's rules, and the overrides of groups and
+   * topics.
+   */
   public CheckRuleRegistry rules() {
     return rules;
   }
@@ -244,8 +247,8 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Returns the half message of a parked transaction by the first number of its handle, which is
-   * the number that clients have in a message id. Blocks to read the store.
+   * Returns the half message of a parked transaction by {@code TxHandle.a}, the part of the handle
+   * that clients see in the offset message id. Blocks to read the store.
    */
   public Optional<HeldMessage> parked(long a) {
     HoldId before = new HoldId(a, 0);
@@ -266,8 +269,9 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Reports that the wall clock was set back. Check-backs that were scheduled before are moved
-   * earlier by the same amount. The call is cheap, because the scheduler's thread does the work.
+   * Reports that the wall clock was set back. Check-backs that were scheduled before that step are
+   * moved earlier by the same amount. The call is cheap, because the scheduler's thread does the
+   * work.
    */
   public void onClockSetBack(ClockStep step) {
     scheduler.onClockSetBack(step);

@@ -30,7 +30,7 @@ record TransactionEffects(
   }
 
   /**
-   * Reports that a message was committed.
+   * Notifies the listener of a committed message that must wait for its delivery time.
    *
    * @param visibleAtMs the delivery time, in milliseconds since the epoch; 0 if the message is
    *     visible immediately

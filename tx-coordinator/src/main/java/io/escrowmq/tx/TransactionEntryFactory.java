@@ -30,7 +30,7 @@ record TransactionEntryFactory(Storage storage) {
 
   /**
    * Returns the entry of an undecided transaction; empty for a committed delayed message or a hold
-   * of another feature.
+   * that belongs to no transaction.
    */
   static Optional<TransactionEntry> open(HoldEntry hold) {
     Optional<HoldAttributes> attributes = HoldAttributes.decode(hold.attributes());
@@ -82,8 +82,8 @@ record TransactionEntryFactory(Storage storage) {
   }
 
   /**
-   * Returns the remaining information about a decided transaction whose audit record has been
-   * deleted.
+   * Returns the entry of a decided transaction whose audit record has been deleted. The entry has
+   * only the decision, its time and the queue offset.
    */
   Optional<TransactionEntry> withoutAuditRecord(TxHandle txHandle) {
     HoldStatus status = storage.escrow().status(txHandle.holdId());

@@ -7,7 +7,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The position of a listing: a source and a position in that source. Callers see it as opaque text.
+ * The pagination cursor of a transaction listing: the {@code Source} that is being read, and a
+ * position in that source. Callers see it as opaque text.
  *
  * @param position empty at the beginning of the source
  */
@@ -16,8 +17,8 @@ record TransactionListCursor(Source source, String position) {
   static final TransactionListCursor FIRST = new TransactionListCursor(Source.PARKED, "");
 
   /**
-   * The sources of a listing, in order. The {@code _BY_WORD} sources are searched for one of the
-   * messages' keys, the others for a unique key.
+   * The sources of a listing, in order. The {@code _BY_WORD} sources match the query's key against
+   * a message's KEYS property; the others match it against the unique key.
    */
   enum Source {
     PARKED,

@@ -55,8 +55,8 @@ public final class TransactionQueryService {
   private static final int MAX_SEARCHED = 10 * SEARCH_PAGE;
 
   /**
-   * The number of scanned holds that the scan limit charges for reading the messages of one
-   * multi-message transaction.
+   * Reading the message rows of one multi-message transaction counts as this many holds against
+   * {@code MAX_SCANNED}.
    */
   private static final int MULTI_MESSAGE_COST = 20;
 
@@ -117,8 +117,8 @@ public final class TransactionQueryService {
   }
 
   /**
-   * Returns a transaction with its events but without its proposal; empty if the store has no
-   * record of it.
+   * Returns a transaction with its audit events, but without any operator's pending proposal; empty
+   * if the store has no record of it.
    */
   public Optional<Details> find(TxHandle handle) {
     String id = handle.toString();
@@ -164,8 +164,9 @@ public final class TransactionQueryService {
 
   /**
    * Finds the decision's audit record if newer conflict records have pushed it off the first page.
-   * Looks first at the time when the hold ended. A delayed message was decided before that time, so
-   * the fallback scans all older records.
+   * First searches the records stored in the millisecond in which the hold ended. A delayed
+   * message's hold ends after its decision, so if that search fails, scans all older records of the
+   * handle.
    */
   private Optional<AuditEvent> findOlderDecision(TxHandle handle, Optional<Bytes> continuation) {
     if (continuation.isEmpty()) {
@@ -290,9 +291,10 @@ public final class TransactionQueryService {
   }
 
   /**
-   * Finds transactions that have the key among their messages' keys. The order of the holds does
-   * not help, so the store scans them. The search is skipped for a client-generated id and, if very
-   * many transactions are undecided, for a key that already matched as a unique key.
+   * Finds transactions that have the key among their messages' keys. Holds are not indexed by these
+   * keys, so the store scans all holds. The scan is skipped if the key has the form of a
+   * client-generated unique key. With more than {@code MAX_SEARCHED} holds, it is also skipped if
+   * the key has already matched as a unique key.
    */
   private Optional<TransactionListCursor> byMessageKey(
       PageScan pageScan, HoldKind kind, TransactionListCursor at) {
@@ -347,7 +349,7 @@ public final class TransactionQueryService {
     Optional<KeyPrefix> prefix = pageScan.query.key().map(KeyPrefix::of);
     Optional<HoldId> after = at.hold().or(() -> prefix.map(KeyPrefix::predecessor));
     // The first page is small, so that a caller that needs only a few entries does not wait for a
-    // long one.
+    // large read.
     int size = prefix.isPresent() || pageScan.scanned == 0 ? KEY_PAGE : SCAN_PAGE;
     List<HoldEntry> page = storage.escrow().scan(kind, after, size);
     for (HoldEntry entry : page) {

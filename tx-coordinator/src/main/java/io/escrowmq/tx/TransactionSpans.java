@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the spans of transactions. A decision does not read its messages, so the contexts of
- * recent transactions are cached; those of older ones, and all after a restart, are read from the
- * store. While tracing is off, every method returns at once without allocating. Thread-safe.
+ * Records the spans of transactions. A decision does not read its messages, so the trace contexts
+ * of recent transactions are cached. After a cache miss or a restart, the contexts are read from
+ * the store. While tracing is off, every method returns at once without allocating. Thread-safe.
  */
 final class TransactionSpans {
 
@@ -120,7 +120,7 @@ final class TransactionSpans {
   }
 
   /**
-   * Returns the traced messages for the span of a check-back. They must be read before the
+   * Returns the traced messages for the span of a check-back. The messages must be read before the
    * check-back is sent, because the answer may decide the transaction before the check-back is
    * counted. Blocks.
    */

@@ -30,8 +30,8 @@ import java.util.Optional;
 
 /**
  * The transaction state machine: maps an event and the known state to a reply or to one atomic
- * batch. It is pure: no clock, no I/O, no state. It implements the rows T1 to T17 of {@code
- * docs/transactions.md}.
+ * batch. It is pure: no clock, no I/O, no state. It implements the transitions T1 to T17 in the
+ * table of {@code docs/transactions.md}.
  *
  * <p>Every batch that decides contains {@link Mutation.RequireHeld}, so exactly one of any number
  * of concurrent deciders wins, even if their state was stale. A message with a delivery time stays
@@ -254,7 +254,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 entry.id(),
                 attributes.earlier(step, nowMs),
                 HoldKind.TRANSACTION,
-                // A time after the present keeps the hold ahead of the scheduler's front cursor.
+                // Use at least nowMs + 1, because CheckScheduler's front cursor has already passed
+                // earlier times.
                 Math.max(nowMs + 1, entry.wakeAtMs() - earlierMs))
             .durability(Durability.WRITTEN)
             .build());
@@ -336,8 +337,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
 
   /** T8: returns the audit record of a request that contradicts the recorded decision. */
   static WriteBatch conflict(DecisionRequest request, Decision recorded, long nowMs) {
-    // The group and the key were deleted with the hold, so the record uses the group named in the
-    // request.
+    // The producer group and the unique key were deleted with the hold, so the record uses the
+    // group named in the request.
     AuditTrail.Subject subject =
         new AuditTrail.Subject(request.handle().toString(), request.producerGroup(), "", "");
     return WriteBatch.of(
@@ -394,7 +395,10 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     return new Mutation.Require(DECIDED_TABLE, rowKey(id), Mutation.Require.ABSENT);
   }
 
-  /** Returns the interval from the rules, or the default interval if the hold cannot be decoded. */
+  /**
+   * Returns the check-back interval of the transaction's rules, or the default interval if the hold
+   * cannot be decoded.
+   */
   private long postponeMs(HoldEntry entry) {
     CheckRules resolved;
     try {

@@ -128,7 +128,10 @@ public record AuditReader(Storage storage) {
     return new Found(records, answer.continuation());
   }
 
-  /** Reads all records of an offset range. A single read may end early at its byte limit. */
+  /**
+   * Reads all records of an offset range. Loops, because a single read may end early at its byte
+   * limit.
+   */
   private List<AuditEvent> between(long from, long end) {
     List<AuditEvent> all = new ArrayList<>();
     long at = from;
@@ -146,7 +149,8 @@ public record AuditReader(Storage storage) {
   private List<AuditEvent> read(long from, int count) {
     List<AuditEvent> records = new ArrayList<>();
     long next = from;
-    // A page that has only unreadable messages must not be mistaken for the end.
+    // Keep reading while a page has only unreadable messages, because callers take an empty result
+    // for the end of the trail.
     while (records.isEmpty()) {
       try (MessageBatch batch =
           storage.log().read(AuditTrail.QUEUE, next, new ReadLimits(count, PAGE_BYTES))) {
@@ -166,7 +170,8 @@ public record AuditReader(Storage storage) {
     try {
       records.add(AuditEventParser.of(message));
     } catch (IllegalArgumentException e) {
-      // A foreign message, or one from a newer version. The other records are still useful.
+      // The message is not an audit record, or a newer version wrote it. The other records are
+      // still useful.
       log.warn(
           "Skipping message {} of {}, which is not a readable audit record",
           message.queueOffset(),

@@ -33,7 +33,10 @@ public final class AuditTrail {
 
   private AuditTrail() {}
 
-  /** The field with the message's keys, by which the record can also be found. */
+  /**
+   * The name of the JSON field with the keys of the transaction's message. The audit record is
+   * indexed by these keys too.
+   */
   public static final String KEYS = "keys";
 
   /** The kind of event that an audit record describes. */

@@ -6,7 +6,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Distinguishes the bodies that one group sends under one unique key.
+ * The length and checksums of a message body. Tells a retried half message from a different message
+ * that the same producer group sends with the same unique key.
  *
  * @param length the length in bytes
  * @param crc32 the CRC-32 checksum

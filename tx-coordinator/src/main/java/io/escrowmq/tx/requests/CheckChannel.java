@@ -20,8 +20,8 @@ public interface CheckChannel {
    * arrives as a {@link DecisionRequest} of kind {@link DecisionMaker.Kind#CHECK_ANSWER}.
    *
    * <p>The member is {@link CheckRequest#preferredClientId()} if that client is connected and is
-   * not the one to avoid; otherwise any other member, round-robin. The client to avoid is used only
-   * if it is the only member.
+   * not {@code avoidClientId}; otherwise any other member, round-robin. The client to avoid is used
+   * only if it is the only member.
    *
    * @return {@link CheckSendResult.Written} once the check-back was written to the connection,
    *     {@link CheckSendResult.Busy} if every member has reached its rate limit, {@link
@@ -49,7 +49,10 @@ public interface CheckChannel {
   /** The result of sending a check-back. */
   sealed interface CheckSendResult {
 
-    /** The check-back was written to a live connection of this instance. Counts as an attempt. */
+    /**
+     * The check-back was written to a live connection of the producer {@code clientId}. Counts as
+     * an attempt.
+     */
     record Written(String clientId) implements CheckSendResult {}
 
     /**

@@ -38,7 +38,7 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
   }
 
   /**
-   * Whether the decision answers a check on behalf of the producer group that sent the half
+   * Whether the decision answers a check-back on behalf of the producer group that sent the half
    * message.
    */
   public boolean answersForGroup() {
@@ -48,7 +48,7 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
     };
   }
 
-  /** Returns an operator with the given reason. */
+  /** Returns an operator as the originator of a decision. */
   public static DecisionMaker operator(String user, String reason) {
     return new DecisionMaker(Kind.OPERATOR, user, reason);
   }

@@ -34,7 +34,7 @@ public interface ExternalCheck extends AutoCloseable {
     /** The local transaction has ended with this decision. */
     record Decided(Decision decision) implements Answer {}
 
-    /** The outcome is not known yet. The next check-back follows the rules. */
+    /** The outcome is not known yet. The next check-back is sent after the configured interval. */
     record Unknown() implements Answer {}
 
     /** The outcome is not known yet, and the next check-back should wait for the given time. */

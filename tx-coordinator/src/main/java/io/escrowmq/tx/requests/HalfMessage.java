@@ -18,13 +18,13 @@ import java.util.function.Function;
  * @param uniqueKey the UNIQ_KEY property, which together with group, topic and body lets a retried
  *     send find the first one; if empty, every send is a separate transaction
  * @param body the fingerprint of the body, by which a retried send is recognized
- * @param immunity overrides the policy's first delay for this message; capped at {@link
- *     #MAX_IMMUNITY}
+ * @param immunity overrides the configured delay before the first check-back for this message;
+ *     capped at {@link #MAX_IMMUNITY}
  * @param deliverAtMs the earliest time of visibility after the commit, in milliseconds since the
  *     epoch; 0 for immediately
  * @param encode builds the complete message for a handle, as consumers will see it (real topic and
- *     queue, commit system flag). Called once for each incarnation that is tried. The result's
- *     topic and queue equal {@code queue}.
+ *     queue, commit system flag). Called again for each further handle that is tried, as when the
+ *     message is resent after a rollback. The result's topic and queue equal {@code queue}.
  */
 public record HalfMessage(
     String producerGroup,

@@ -17,8 +17,8 @@ public sealed interface HalfOutcome {
   record AlreadyPrepared(TxHandle handle, QueueId queue) implements HalfOutcome {}
 
   /**
-   * The same message was committed within the decision retention. Reject the send, because its
-   * sender has already finished.
+   * The same message was committed within the decision retention. The broker rejects the send,
+   * because the producer has already completed that transaction.
    */
   record AlreadyCommitted(TxHandle handle) implements HalfOutcome {}
 }

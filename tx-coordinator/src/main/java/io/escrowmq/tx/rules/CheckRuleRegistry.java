@@ -120,8 +120,8 @@ public final class CheckRuleRegistry {
   }
 
   /**
-   * Replaces the overrides of a group or topic. They apply from each transaction's next check-back
-   * on. Blocks.
+   * Replaces the overrides of a group or topic. The new rules apply from each transaction's next
+   * check-back on. Blocks.
    *
    * @throws IllegalArgumentException if a value is out of its range, a topic sets the action on
    *     giving up, a group requests rollbacks although the policy only parks, or there are too many

@@ -54,12 +54,12 @@ public record CheckRules(
           Duration.ofDays(3),
           OnGiveUp.PARK);
 
-  /** Returns rules without backoff and jitter that end with parking. */
+  /** Returns rules without backoff and jitter, which park a transaction on giving up. */
   public static CheckRules regular(Duration first, Duration interval, int limit, Duration maxAge) {
     return new CheckRules(first, interval, NO_BACKOFF, interval, 0, limit, maxAge, OnGiveUp.PARK);
   }
 
-  /** Returns a copy that ends with parking. */
+  /** Returns a copy that parks a transaction on giving up. */
   public CheckRules parking() {
     return onGiveUp == OnGiveUp.PARK
         ? this
@@ -75,7 +75,7 @@ public record CheckRules(
   }
 
   /**
-   * Returns these rules with the overrides of a narrower scope.
+   * Returns these rules with the overrides of a group, topic or message applied.
    *
    * @throws IllegalArgumentException if a value is out of its range
    */
@@ -91,7 +91,7 @@ public record CheckRules(
         overrides.onGiveUp().orElse(onGiveUp));
   }
 
-  /** Returns the rules in the form for operators, with every field set. */
+  /** Converts these rules to the type of the admin API, with every optional field set. */
   public Rules rules() {
     return new Rules(
         Optional.of(first),
@@ -118,8 +118,8 @@ public record CheckRules(
   /**
    * Returns the delay until the next check-back.
    *
-   * @param attempts the number of check-backs that reached a producer, including this one; at least
-   *     1
+   * @param attempts the number of check-backs that reached a producer, including the one just sent;
+   *     at least 1
    * @param seed the seed of the jitter; the same seed and attempt give the same delay
    */
   public long delayAfterMs(int attempts, long seed) {

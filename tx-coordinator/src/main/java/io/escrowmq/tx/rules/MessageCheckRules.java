@@ -20,7 +20,10 @@ public record MessageCheckRules(int intervalSeconds, int limit, int maxAgeSecond
   public static final String LIMIT = "EMQ_CHECK_LIMIT";
   public static final String MAX_AGE = "EMQ_CHECK_MAX_AGE_IN_SECONDS";
 
-  /** The common prefix of the names above, for a fast check: most messages have none of them. */
+  /**
+   * The common prefix of the three property names, for a fast check: most messages have none of
+   * them.
+   */
   private static final String PROPERTY_PREFIX = "EMQ_CHECK_";
 
   private static final int MAX_SECONDS = (int) Duration.ofDays(3650).toSeconds();
@@ -67,7 +70,7 @@ public record MessageCheckRules(int intervalSeconds, int limit, int maxAgeSecond
       int value = Integer.parseInt(text.get().strip());
       return value >= min && value <= max ? value : -1;
     } catch (NumberFormatException _) {
-      // As with RocketMQ's own property, a value that is not a number is ignored.
+      // As with RocketMQ's CHECK_IMMUNITY_TIME_IN_SECONDS, a value that is not a number is ignored.
       return -1;
     }
   }

@@ -25,7 +25,7 @@ import java.util.Map;
 final class BatchAssembler {
 
   /**
-   * A retained MQTT message counts as three messages against the batch's limit, because the
+   * A device's retained message counts as three messages against the batch's limit, because the
    * receiver writes two rows in addition to the append.
    */
   private static final int RETAINED_MUTATIONS = 3;

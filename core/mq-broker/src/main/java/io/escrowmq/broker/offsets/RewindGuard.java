@@ -106,8 +106,9 @@ public final class RewindGuard {
 
   /**
    * Returns the offset at which a group without an offset starts if it wants only new messages.
-   * Normally that is {@code end}. Within {@code RECONNECT_PERIOD} after a rewind it is the first
-   * reused offset, because the group may have lost its offset in the rewind.
+   * Normally that is {@code end}. If a rewind has affected the queue, then within {@code
+   * RECONNECT_PERIOD} of the broker's start the result is the first reused offset, because the
+   * group may have lost its offset in the rewind.
    */
   public long startOffset(QueueId queue, long end) {
     return rewinds.stream()

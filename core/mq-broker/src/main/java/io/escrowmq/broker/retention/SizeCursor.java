@@ -47,7 +47,7 @@ final class SizeCursor {
     return page.getFirst();
   }
 
-  /** Requires {@link #hasNext}. */
+  /** Returns the next message and advances. Requires {@link #hasNext}. */
   SizeSpan next() {
     return page.removeFirst();
   }

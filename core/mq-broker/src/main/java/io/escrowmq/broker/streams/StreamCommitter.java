@@ -52,8 +52,8 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
           if (reportedSizesMatch(application, commit)) {
             return write(application, commit, stored, from);
           }
-          // The mismatch is an error, unless a duplicate of this request was applied in the
-          // meantime.
+          // The reported sizes differ from the store's. That is an error if the task rows are
+          // unchanged; otherwise a duplicate of this request may have been applied meanwhile.
           if (stored.equals(read.get())) {
             application.verifyAllSizes = true;
             throw new StreamRejectedException(
@@ -66,8 +66,9 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
   }
 
   /**
-   * Verifies the sizes that a commit reports for the rows it replaces, on which the state limits
-   * depend. Checks one random row, or all rows if the application has misreported before.
+   * Verifies the previous sizes that a commit reports for the state rows it replaces, because the
+   * limits on state size are computed from those reports. Checks one random row, or all rows if the
+   * application has misreported before.
    */
   private boolean reportedSizesMatch(ApplicationState application, Commit commit) {
     List<Commit.Change> changes = new ArrayList<>();

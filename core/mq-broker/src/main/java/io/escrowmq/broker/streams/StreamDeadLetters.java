@@ -33,8 +33,8 @@ final class StreamDeadLetters {
   private static final int MAX_TEXT_LENGTH = 2_000;
 
   /**
-   * The maximum size of the original properties. Leaves room for the longest cause and for the
-   * message's origin.
+   * The maximum size of the failed message's properties that a dead letter keeps. Leaves room for
+   * the longest cause and for the message's origin.
    */
   private static final int MAX_KEPT_BYTES =
       MessageFormat.MAX_PROPERTIES_BYTES - 4 * MAX_TEXT_LENGTH;
@@ -124,7 +124,11 @@ final class StreamDeadLetters {
         "The task continues if compaction removed the message, and is parked otherwise.");
   }
 
-  /** Attributes the event to the topic that caused it, because permissions depend on the topic. */
+  /**
+   * Builds a message from a repartitioned event, which belongs to no topic. The message names the
+   * input topic that caused the event, because the permission to read a dead letter depends on its
+   * original topic.
+   */
   private static Message fromRepartitionedEvent(
       ApplicationRow application, Commit.Letter deadLetter, InetSocketAddress from) {
     List<String> inputs = application.plan().inputs();
@@ -139,7 +143,10 @@ final class StreamDeadLetters {
         .build();
   }
 
-  /** Returns the route of a message from the retry topic. */
+  /**
+   * Returns where a resent dead letter re-enters the topology: the value of {@code ROUTE} for a
+   * repartitioned event, and otherwise the original topic.
+   */
   static String routeOf(Message message) {
     return message.property(ROUTE).or(() -> MessageOrigin.of(message)).orElse("");
   }

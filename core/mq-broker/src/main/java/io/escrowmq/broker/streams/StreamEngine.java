@@ -136,8 +136,8 @@ public final class StreamEngine implements StreamServices {
   }
 
   /**
-   * Rejects changes to the offsets of a group that only mirrors the positions of a stream
-   * application.
+   * Throws if the group belongs to a stream application. The offsets of such a group only mirror
+   * the tasks' positions, and must not be changed.
    */
   public void requireNotStreamGroup(String group) {
     if (registry.find(group).isPresent()) {

@@ -24,10 +24,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Reads events for an instance. Event time is correct only because the reads happen in this order:
- * the frontier, the events, the clock, the writers' and the tasks' progress, and the queues' end
- * offsets. An instance that has read a queue up to that end offset has therefore received every
- * event that the tasks had sent at their reported progress. Thread-safe; blocks.
+ * Reads events for an instance of a stream application. Event time is correct only because the
+ * reads happen in this order: the frontier ({@code StoreFrontier}), the events, the clock, the
+ * writers' and the tasks' progress, and the queues' end offsets. An instance that has read a queue
+ * up to that end offset has therefore received every event that the tasks had sent at their
+ * reported progress. Thread-safe; blocks.
  */
 record StreamEventReader(
     StreamEngine.Dependencies dependencies,

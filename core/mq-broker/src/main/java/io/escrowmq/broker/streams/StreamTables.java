@@ -91,7 +91,10 @@ record StreamTables(Storage storage) {
     return Bytes.utf8(application + "/" + task);
   }
 
-  /** Returns the store key for an instance's state key. */
+  /**
+   * Returns the key of a state row: the application's prefix, followed by the key that the instance
+   * uses.
+   */
   static Bytes stateKey(byte[] prefix, byte[] key) {
     byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
     System.arraycopy(key, 0, whole, prefix.length, key.length);

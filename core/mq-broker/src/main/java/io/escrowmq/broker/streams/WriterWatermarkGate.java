@@ -3,8 +3,8 @@ package io.escrowmq.broker.streams;
 import java.util.stream.IntStream;
 
 /**
- * Holds back the watermark of the applications that write a topic, for one application that reads
- * the topic. A watermark applies only after the reader has committed all messages that were stored
+ * Delays the watermark that one reading application receives from the applications that write a
+ * topic. A watermark applies only after the reader has committed all messages that were stored
  * before that watermark was determined. Thread-safe.
  */
 final class WriterWatermarkGate {

@@ -20,12 +20,13 @@ import java.util.Set;
 /**
  * Determines the event-time progress of the applications that write another application's inputs,
  * so that the reading application does not mistake a writer's outage for an idle input. Uses only
- * stored progress, so stopped applications are covered too. An instance serves one request. Blocks.
+ * stored progress, so stopped applications are covered too. Each request uses a new object of this
+ * class. Blocks.
  */
 final class WriterWatermarks {
   /**
    * How long a running application may hold back its readers' watermarks, for example during a
-   * grace period, before it is reported to the readers as the cause.
+   * grace period, before the readers are told that this application is the cause of their delay.
    */
   private static final long MAX_SILENT_HOLD_MS = Duration.ofDays(1).toMillis();
 
@@ -106,9 +107,10 @@ final class WriterWatermarks {
   }
 
   /**
-   * Returns the earliest event time of the results that the writer has yet to send. The stages are
-   * examined in the order in which events pass through them, so that an event that moves on
-   * meanwhile is seen at its next stage.
+   * Returns the earliest event time of the results that the writer has yet to send. The stages
+   * (upstream writers, unread input, repartition queues, pending results) are examined in the order
+   * in which events pass through them, so that an event that moves on meanwhile is seen at its next
+   * stage.
    */
   private Bound boundOf(ApplicationState writer) {
     Bound known = bounds.get(writer.name());
@@ -116,7 +118,7 @@ final class WriterWatermarks {
       return known;
     }
     Bound bound = new Bound(nowMs, "");
-    bounds.put(writer.name(), bound); // in case a plan that changes meanwhile closes a cycle
+    bounds.put(writer.name(), bound); // ends the recursion if a plan change creates a cycle
     for (ReadEvents.Writer upstream : of(writer)) {
       bound = bound.min(new Bound(upstream.watermarkMs(), upstream.application()));
     }

@@ -15,9 +15,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Validates the attributes of retention and compaction. Other brokers' names for these settings are
- * refused, because they would be stored without any effect, and the topic's retention would differ
- * from the one that its owner expects. Stateless.
+ * Validates the attributes of retention and compaction. The names that Kafka or RocketMQ use for
+ * these settings, such as {@code retention.ms}, are refused if EscrowMQ does not support them,
+ * because they would be stored without any effect, and the topic's retention would differ from the
+ * one that its owner expects. Stateless.
  */
 final class CleanupAttributeRules {
 
@@ -35,7 +36,10 @@ final class CleanupAttributeRules {
     return remedy(topic, name, value).map(remedy -> new Problem(name, value, remedy));
   }
 
-  /** Whether the topic holds an application's own messages, the only ones with meaningful keys. */
+  /**
+   * Whether the topic may be compacted. Retry, dead-letter, reply and trace topics may not, because
+   * each of their messages counts even if a later one has the same key.
+   */
   static boolean isCompactable(String topic) {
     return !TopicNames.isRetry(topic)
         && !TopicNames.isDeadLetter(topic)

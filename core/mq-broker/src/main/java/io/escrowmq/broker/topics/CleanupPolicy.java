@@ -34,7 +34,10 @@ public record CleanupPolicy(
         || maxAge.filter(own -> own.compareTo(store.maxAge()) > 0).isPresent();
   }
 
-  /** Returns the age at which a message is deleted; empty for a compacted topic without one. */
+  /**
+   * Returns the age at which a message is deleted; empty for a compacted topic without its own
+   * maximum age.
+   */
   public Optional<Duration> effectiveMaxAge(RetentionPolicy store) {
     return maxAge.isPresent() || compaction.isPresent() ? maxAge : Optional.of(store.maxAge());
   }
@@ -46,7 +49,7 @@ public record CleanupPolicy(
 
   /**
    * Whether a change from the earlier policy to this one can delete messages that the earlier
-   * policy would have kept, or changes whether keys matter.
+   * policy would have kept, or turns compaction on or off, or changes the compaction key.
    */
   public boolean needsConfirmationAfter(CleanupPolicy earlier, RetentionPolicy store) {
     Duration age = effectiveMaxAge(store).orElse(TopicAttributes.FOREVER);

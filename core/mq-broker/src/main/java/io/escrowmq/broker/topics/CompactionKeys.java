@@ -14,7 +14,8 @@ public final class CompactionKeys {
 
   /**
    * Returns the key from which the broker chooses a message's queue: the ordering key, or else the
-   * compaction key, because each queue is compacted by itself.
+   * compaction key, because compaction works per queue and needs all messages of a key in one
+   * queue.
    */
   public static Optional<String> partitionKey(TopicConfig topic, String properties) {
     Optional<String> orderingKey = MessageProperties.find(properties, PropertyNames.ORDERING_KEY);
@@ -43,7 +44,10 @@ public final class CompactionKeys {
     };
   }
 
-  /** Rejects a change that would move a compacted topic's keys to other queues, or hide keys. */
+  /**
+   * Rejects a change to a compacted topic's number of write queues, which would move keys to other
+   * queues, and a reduction of its read queues, which would hide keys.
+   */
   static void requireSameQueues(TopicConfig before, TopicConfig after) {
     if (TopicAttributes.compactionKey(before).isPresent()
         && TopicAttributes.compactionKey(after).isPresent()

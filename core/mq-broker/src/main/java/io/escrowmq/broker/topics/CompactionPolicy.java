@@ -20,7 +20,7 @@ public record CompactionPolicy(KeySource keySource, Duration minLag, Duration to
 
   /** The property that holds a message's compaction key. */
   public enum KeySource {
-    /** Whichever property the message has. If it has both, they must be equal. */
+    /** KEYS or the ordering key, whichever the message has. If it has both, they must be equal. */
     ANY,
     /** The whole value of the property KEYS, as in RocketMQ 5. */
     KEYS,
@@ -28,8 +28,8 @@ public record CompactionPolicy(KeySource keySource, Duration minLag, Duration to
     ORDERING_KEY;
 
     /**
-     * Returns the compaction key in the text form of a message's properties; empty if the key is
-     * missing or ambiguous. Compaction keeps every message without a key.
+     * Extracts the compaction key from a message's properties text; empty if the key is missing or
+     * ambiguous. Compaction keeps every message without a key.
      */
     public Optional<String> keyOf(String properties) {
       return switch (this) {

@@ -89,7 +89,8 @@ public final class GroupTable {
   }
 
   /**
-   * Returns the group as it was configured, or null if it does not exist. Called for every pull.
+   * Returns the group without the broker's defaults filled in, or null if it does not exist. Called
+   * for every pull.
    */
   @Nullable
   public GroupConfig stored(String group) {
@@ -125,7 +126,10 @@ public final class GroupTable {
     LOG.info("consumer group {} created", group);
   }
 
-  /** Rejects a group that does not exist and that its first consumer would not create. */
+  /**
+   * Rejects a group that does not exist and cannot be auto-created, because its name is invalid or
+   * auto-creation is off.
+   */
   public void requireUsable(String group) {
     if (groups.containsKey(group)) {
       return;

@@ -33,7 +33,7 @@ public final class ReadBans {
     this.audit = audit;
     for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
       String key = row.key().asUtf8();
-      // Group and topic names cannot contain the separator.
+      // Group and topic names cannot contain '@'.
       int at = key.indexOf('@');
       topics(key.substring(0, at)).add(key.substring(at + 1));
     }

@@ -50,8 +50,8 @@ public record ReadChecks(
   }
 
   /**
-   * Rejects a change of a group's offsets in a topic where they only mirror the positions of a
-   * stream application.
+   * Rejects consuming or committing offsets with the group of a stream application that reads the
+   * topic. The group's offsets there only mirror the tasks' positions.
    */
   public void requireNotStreamInput(String group, String topic) {
     if (readsAsStream.test(group, topic)) {

@@ -21,7 +21,7 @@ public final class StoredQueues {
     return byTopic(log, Set.of(topic)).getOrDefault(topic, List.of());
   }
 
-  /** Returns an entry for each given topic. */
+  /** Returns the queues of each given topic; an empty list for a topic that never had a message. */
   public static Map<String, List<QueueId>> byTopic(MessageLog log, Set<String> topics) {
     Map<String, List<QueueId>> found = new HashMap<>();
     topics.forEach(topic -> found.put(topic, List.of()));

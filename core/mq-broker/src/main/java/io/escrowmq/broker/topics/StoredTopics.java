@@ -14,8 +14,8 @@ import java.util.Optional;
  * Reads the topics of a broker on another server from its rows in the shared store. Blocking,
  * stateless.
  *
- * @param settings that broker's settings
- * @param tables that broker's tables
+ * @param settings the settings of the remote broker
+ * @param tables the tables of the remote broker
  */
 public record StoredTopics(BrokerSettings settings, Tables tables) {
 

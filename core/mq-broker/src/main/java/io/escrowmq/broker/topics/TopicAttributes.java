@@ -30,7 +30,10 @@ public final class TopicAttributes {
   /** DELETE, or COMPACTION to keep only the newest message of each key. */
   public static final String CLEANUP_POLICY = "cleanup.policy";
 
-  /** A {@link CompactionPolicy.KeySource}. */
+  /**
+   * The message property by which the topic is compacted: the name of a {@link
+   * CompactionPolicy.KeySource}.
+   */
   public static final String COMPACTION_KEY = "compaction.key";
 
   /** See {@link CompactionPolicy#minLag}. The name is Kafka's. */
@@ -59,8 +62,8 @@ public final class TopicAttributes {
   private static final String TRANSACTION = "TRANSACTION";
 
   /**
-   * The known message types. The newer ones are stored and reported, so that newer tools work, but
-   * they are not enforced.
+   * The known message types. PRIORITY and LITE are accepted and reported, so that recent RocketMQ
+   * tools work, but are not enforced.
    */
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");
@@ -76,8 +79,8 @@ public final class TopicAttributes {
   }
 
   /**
-   * Rejects a change that adds an attribute that the broker cannot honour. Such an attribute that
-   * an earlier release has stored does not prevent other changes.
+   * Rejects a change that adds an attribute that the broker cannot honour. An invalid attribute
+   * that {@code before} already has is tolerated, so that it does not block other changes.
    */
   public static void check(TopicConfig topic, @Nullable TopicConfig before) {
     if (before != null) {

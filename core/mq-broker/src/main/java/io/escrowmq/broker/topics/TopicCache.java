@@ -16,7 +16,10 @@ final class TopicCache {
 
   private final Map<String, TopicConfig> topics = new ConcurrentHashMap<>();
 
-  /** Incremented after each change, so that a list with this count includes the change. */
+  /**
+   * The version of the map. Incremented only after a change, so that a sorted list that is tagged
+   * with a version includes all changes up to that version.
+   */
   private final AtomicLong changes = new AtomicLong();
 
   private volatile SortedTopics sortedTopics = new SortedTopics(-1, List.of());

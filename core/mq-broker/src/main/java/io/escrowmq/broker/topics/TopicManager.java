@@ -133,8 +133,8 @@ public final class TopicManager implements TopicServices {
 
   /**
    * Stores the marker that suspends the engine's retention after each start until the broker has
-   * registered its readers. The engine could otherwise delete messages that a topic's own policy
-   * keeps. Blocks.
+   * registered its {@code QueueReaders}. The engine could otherwise delete messages that a topic's
+   * own policy keeps. Blocks.
    */
   public void requireRetentionGuard() {
     if (storage.tables().get(RetentionGuard.TABLE, Bytes.utf8(RETENTION_GUARD)).isEmpty()) {
@@ -142,7 +142,10 @@ public final class TopicManager implements TopicServices {
     }
   }
 
-  /** Returns the number of queues that can have messages, or 0 if the topic does not exist. */
+  /**
+   * Returns the larger of the topic's numbers of read and write queues, or 0 if the topic does not
+   * exist.
+   */
   public int queueCount(String topic) {
     TopicConfig config = topics.find(topic);
     return config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
@@ -200,7 +203,10 @@ public final class TopicManager implements TopicServices {
     LOG.info("topic {} created or changed: {}", topic.name(), topic);
   }
 
-  /** Rejects the start of a compaction that would copy archived messages back to the local disk. */
+  /**
+   * Rejects turning compaction on for a topic with messages that are only in the archive, because
+   * compaction would copy those messages back to the local disk.
+   */
   public void checkArchiveAllows(TopicConfig topic) {
     TopicConfig before = topics.find(topic.name());
     if (before != null
@@ -467,7 +473,8 @@ public final class TopicManager implements TopicServices {
 
   /**
    * Whether the topic has an application's own messages. False for system topics, the trace topic,
-   * and retry and dead-letter topics, which have commands or data about other topics.
+   * and retry and dead-letter topics, which hold commands for the broker, or data from other
+   * topics.
    */
   public boolean isApplicationTopic(String topic) {
     return !isSystemName(topic)

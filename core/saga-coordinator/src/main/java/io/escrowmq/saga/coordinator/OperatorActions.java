@@ -28,7 +28,10 @@ public record OperatorActions(
   public record ActionResult(
       SagaDesk.Verdict verdict, Optional<SagaStateMachine.Effects> effects) {}
 
-  /** Applies, proposes or rejects an action that has passed {@link #validated}. */
+  /**
+   * Applies or rejects an action that has passed {@link #validated}. An action that needs a second
+   * operator is first only stored as a proposal.
+   */
   public ActionResult execute(SagaWish action, String operator, String reason) {
     Optional<SagaDesk.Verdict.Refused> refusal =
         refusal(action).or(() -> fourEyesRejection(action, operator));
@@ -133,7 +136,10 @@ public record OperatorActions(
         .findFirst();
   }
 
-  /** Returns the rejection that the four-eyes rule requires, if any. */
+  /**
+   * Applies the rule that a second operator must confirm a decision. Rejects an action that differs
+   * from the pending proposal, or that comes from the proposer.
+   */
   private Optional<SagaDesk.Verdict.Refused> fourEyesRejection(SagaWish action, String operator) {
     SagaDetails.Proposal first = proposal().orElse(null);
     if (first == null || confirmationWindow.isEmpty() || !action.kind().decides()) {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Provides the stored inputs, commands and replies, as JSON. They are kept apart from the saga
- * because they may be large, and few transitions need them.
+ * Provides the payloads of sagas (inputs, commands and replies) as JSON. Payloads are stored apart
+ * from the saga's row, because they may be large, and few transitions need them.
  */
 @FunctionalInterface
 public interface PayloadStore {
-  /** Returns the payload with one of the keys below. */
+  /** Returns the payload for a key that one of this interface's static methods has built. */
   Optional<String> find(String key);
 
   static String input(String sagaId) {

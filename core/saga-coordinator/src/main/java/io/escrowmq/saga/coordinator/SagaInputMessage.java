@@ -11,16 +11,20 @@ import java.util.Set;
  * senders wrote it.
  */
 public sealed interface SagaInputMessage {
-  /** Returns the topics to which this event causes messages to be sent on its sender's behalf. */
+  /**
+   * Returns the topics to which the saga sends because of this message. The sender needs permission
+   * for these topics.
+   */
   List<String> topics();
 
   /**
    * Starts a saga.
    *
-   * @param commands the commands by step name; absent for steps that are composed or left out
+   * @param commands the commands by step name; absent for a step that is left out, or that is
+   *     composed (a service builds its command when the step begins)
    * @param input the input from which composed commands are built
    * @param digest the digest of the whole message
-   * @param explicitLimits the names of the steps for which the start names a time limit
+   * @param explicitLimits the names of the steps for which the start message sets a time limit
    */
   record Start(
       String saga,
@@ -52,7 +56,8 @@ public sealed interface SagaInputMessage {
   /**
    * A service's reply to a command.
    *
-   * @param text JSON if the step is done, otherwise the reason
+   * @param text the step's result as JSON if the step is done; otherwise the reason for the refusal
+   *     or failure
    * @param followUp if the step is done, whether it needs a confirmation; if it is refused, whether
    *     it must be undone anyway; if it is pending, whether its command must be sent again at once
    * @param step the name of the step for which a command was composed; otherwise empty
@@ -73,7 +78,7 @@ public sealed interface SagaInputMessage {
   }
 
   /**
-   * The optional members of a reply.
+   * The optional JSON fields of a reply.
    *
    * @param attempt the attempt to which the reply belongs; 0 for the current attempt
    * @param retryAfterMs the back-off after a failure; negative for the default back-off

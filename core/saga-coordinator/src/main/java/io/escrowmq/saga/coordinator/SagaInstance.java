@@ -42,7 +42,7 @@ public final class SagaInstance {
   /** Whether a conflicting start with the same key has been recorded. */
   boolean contradicted;
 
-  /** Whether the start's headers are stored as a payload. */
+  /** Whether the start message had headers, which are then stored in the {@code PayloadStore}. */
   boolean hasHeaders;
 
   /** See {@link StartProperties#detailedEnd}. */
@@ -119,7 +119,10 @@ public final class SagaInstance {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
   }
 
-  /** Returns the steps that wait for a reply. They all belong to one stage. */
+  /**
+   * Returns the steps that wait for a reply. All of them belong to one stage (a set of steps that
+   * run in parallel).
+   */
   List<StepProgress> pendingSteps() {
     return steps.stream().filter(StepProgress::isPending).toList();
   }

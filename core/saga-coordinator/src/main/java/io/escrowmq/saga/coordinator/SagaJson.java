@@ -21,7 +21,10 @@ import tools.jackson.core.json.JsonFactory;
  */
 final class SagaJson {
 
-  /** The members that are returned as JSON text. */
+  /**
+   * The names of the JSON members that hold payloads. Their values are returned as unparsed JSON
+   * text.
+   */
   private static final Set<String> PAYLOADS = Set.of("input", "command", "done");
 
   private static final int MAX_NESTING_DEPTH = 200;
@@ -60,8 +63,8 @@ final class SagaJson {
   }
 
   /**
-   * Reads a member's value. A value of a type that no member accepts, including null, is returned
-   * as its JSON token.
+   * Reads a member's value. For a value of an unsupported type, including null, returns the {@code
+   * JsonToken}, so that the later typed access rejects the member.
    */
   private static Object value(String name, JsonParser parser, char[] source) {
     JsonToken token = parser.currentToken();

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 /** Parses start messages and replies ({@code docs/formats/sagas.md}). Stateless. */
 public final class SagaMessageParser {
   /**
-   * The maximum size of a whole message after decompression. Together with the limits below, it
-   * ensures that the effects of one event fit into a batch.
+   * The maximum size of a whole message after decompression. Together with the limits on payloads
+   * and steps, this limit ensures that the effects of one event fit into a batch.
    */
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
@@ -211,8 +211,8 @@ public final class SagaMessageParser {
   }
 
   /**
-   * Whether the code point is a control character or an unpaired surrogate. UTF-8 cannot encode the
-   * latter, so two different keys would become equal.
+   * Whether the code point is a control character or an unpaired surrogate. UTF-8 cannot encode an
+   * unpaired surrogate, so two different keys could become equal when stored.
    */
   private static boolean isIllegalInKey(int codePoint) {
     return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
@@ -271,7 +271,7 @@ public final class SagaMessageParser {
     return stage;
   }
 
-  /** A string member that must be present, and may be empty. */
+  /** Returns the value of a required string member. The value may be empty. */
   private static String required(JsonObject fields, String member) {
     return fields.optionalText(member).orElseThrow(() -> fields.missing(member));
   }

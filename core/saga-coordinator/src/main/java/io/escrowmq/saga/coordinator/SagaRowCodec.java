@@ -44,8 +44,8 @@ public final class SagaRowCodec {
   }
 
   /**
-   * Appends the optional fields. They follow the fields of the first release, which ignores them,
-   * so that its servers can still take over a shard during a rolling update.
+   * Appends the optional fields. These come last, where a server of the first release ignores them,
+   * so that such a server can still take over a shard during a rolling update.
    */
   private static void writeExtension(SagaInstance saga, ByteWriter out) {
     long explicitLimits = 0;

@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * Applies a start message.
  *
- * @param secret an unguessable value that is unique to this message
+ * @param secret an unguessable value that is unique to this start message; it becomes the saga's
+ *     secret, from which command tokens are derived
  */
 public record SagaStarter(
     SagaInputMessage.Start message, StartProperties properties, String secret) {

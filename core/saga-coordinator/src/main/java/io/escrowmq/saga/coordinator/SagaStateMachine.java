@@ -42,8 +42,8 @@ public final class SagaStateMachine {
    *
    * @param changed false if the saga is unchanged
    * @param payloads the new payloads by key
-   * @param timerAtMs when {@link #tick} must be called; {@link SagaInstance#NEVER} if an earlier
-   *     timer is already set
+   * @param timerAtMs when {@link #tick} must be called; {@link SagaInstance#NEVER} if no timer is
+   *     needed, or an earlier timer is already set
    * @param conflicts descriptions of conflicts, for operators
    * @param failures the number of step failures
    */
@@ -188,7 +188,10 @@ public final class SagaStateMachine {
     note(SagaDetails.Event.DONE, step.name(), "");
   }
 
-  /** Records that the step was confirmed or undone, as requested. */
+  /**
+   * Completes the step's pending undo or confirm command, by moving the step to UNDONE or
+   * CONFIRMED.
+   */
   void confirmedOrUndone(StepProgress step) {
     boolean undone = step.state == StepState.UNDOING;
     step.transitionTo(undone ? StepState.UNDONE : StepState.CONFIRMED);
@@ -220,7 +223,8 @@ public final class SagaStateMachine {
   }
 
   /**
-   * Handles a due timer of the saga, which may be obsolete.
+   * Handles a due timer: resends commands, and expires or parks steps. An obsolete timer, for which
+   * no step is due, sends nothing.
    *
    * @param servingSinceMs when this broker started serving, on the clock of the timers
    */

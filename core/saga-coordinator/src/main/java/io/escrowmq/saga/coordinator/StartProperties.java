@@ -17,7 +17,10 @@ public record StartProperties(String headers, boolean detailedEnd) {
 
   private static final String END_FORMAT = "EMQ_SAGA_END";
 
-  /** Leaves room in a command for the properties that the server and retries add. */
+  /**
+   * The maximum size of the headers. The limit leaves room in a command for the properties that the
+   * server and retries add.
+   */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   /** Parses the properties text of a start message. */

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The action that a command requests from a step's service. Its name is part of tokens and
- * messages, and must not change.
+ * The action that a command requests from a step's service. The constants' names are part of tokens
+ * and messages, and must not change.
  */
 public enum StepAction {
   COMPOSE(StepState.COMPOSING),

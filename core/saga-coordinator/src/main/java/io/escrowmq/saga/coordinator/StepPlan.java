@@ -4,7 +4,8 @@ package io.escrowmq.saga.coordinator;
  * The definition of a step in a saga's start message.
  *
  * @param stage the stage, from 0; steps of the same stage run in parallel
- * @param composed true if the step's command is built when the step begins
+ * @param composed true if the start message has no command for the step; a service builds the
+ *     command from earlier replies when the step begins
  * @param withinMs the time limit from the beginning of the step to its reply; ignored after the
  *     pivot
  */

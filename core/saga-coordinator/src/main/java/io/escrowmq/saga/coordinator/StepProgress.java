@@ -121,14 +121,20 @@ final class StepProgress {
     }
   }
 
-  /** Ends the wait for a later reply. The wait does not count toward parking. */
+  /**
+   * Ends the wait that {@code beginPending} began. For a step without a time limit, restarts the
+   * period after which the step is parked.
+   */
   void endPending(long timerMs) {
     if (marks.remove(Mark.PENDING) && !hasTimeLimit()) {
       sinceMs = timerMs;
     }
   }
 
-  /** Returns the time of the step's next timer action if no reply arrives. */
+  /**
+   * Returns the time at which the command is resent, or the step expires or is parked, if no reply
+   * arrives.
+   */
   long dueMs() {
     return isPending() && !has(Mark.PARKED) ? Math.min(sendAtMs, deadlineMs()) : SagaInstance.NEVER;
   }
