@@ -18,9 +18,9 @@
  * creates the next one and switches the writer to it, {@code JdbcRetentionTask} drops the oldest as
  * a whole, and {@code BucketFinder} directs readers to the right one.
  *
- * <p>No row is updated by every commit, and no scan starts among deleted rows. While any old
- * snapshot is open, the database retains every old row version, so both would become slower by the
- * minute.
+ * <p>The engine avoids rows that every commit updates, and scans that start among deleted rows.
+ * While an old snapshot is open, the database retains every old row version, so such updates and
+ * scans would get steadily slower.
  *
  * <p>Each package depends only on those named before it: {@code rows}, {@code database} (where a
  * {@code SqlDialect} holds the differences between databases), {@code buckets}, then {@code

@@ -36,8 +36,8 @@ public final class IntakeRows {
           + " enqueued_at_ms";
 
   /**
-   * The columns that are read. For an invalid row, values that might not fit into memory are
-   * omitted.
+   * The columns that are read. If a row exceeds a size limit ({@code defect} is not empty), its
+   * variable-length values are read as null, because they might not fit into memory.
    */
   private static final String READABLE =
       "id, left(topic, 128) as topic, case when defect = '' then body end as body,"
@@ -58,8 +58,8 @@ public final class IntakeRows {
   /**
    * Creates the reader of a table.
    *
-   * @param owner the name of the store that moves the rows, for operators and other stores; empty
-   *     for the store in the connections' schema
+   * @param owner the name under which this store claims the table, which operators and other stores
+   *     see; if empty, the name is derived from the connections' schema
    */
   public IntakeRows(ReaderPool readerPool, IntakeScope scope, String owner, TimeSource time) {
     this.readerPool = readerPool;
@@ -77,7 +77,10 @@ public final class IntakeRows {
     return readerPool.connectionFactory().dialect();
   }
 
-  /** Returns the qualified name of one of the tables, for statements. */
+  /**
+   * Returns the schema-qualified name of the table {@code escrow_intake} with the given suffix,
+   * such as {@code _rejected}.
+   */
   public String table(String suffix) {
     String known = prefix;
     if (known == null) {
@@ -87,7 +90,10 @@ public final class IntakeRows {
     return known + "escrow_intake" + suffix;
   }
 
-  /** Checks that the tables are usable, and claims them for this store. */
+  /**
+   * Checks the intake tables' version and privileges, claims the tables for this store, and returns
+   * the column {@code source} of their state table.
+   */
   public long check() {
     // Resets the watermark, because another database server may have replaced the previous one.
     lowWatermark.reset();
@@ -127,7 +133,10 @@ public final class IntakeRows {
     }
   }
 
-  /** Logs the recommendations for the administrator, once. */
+  /**
+   * Logs the dialect's recommendations for the administrator, unless they are unchanged since the
+   * last call.
+   */
   private void advise() {
     List<String> found = readerPool.read(handle -> dialect().intake().advice(handle, this::table));
     if (!found.equals(advice)) {

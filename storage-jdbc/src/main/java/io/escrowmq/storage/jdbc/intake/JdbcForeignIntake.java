@@ -4,7 +4,10 @@ import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 
-/** An intake table in a database that is unrelated to the store. */
+/**
+ * An intake table outside the store's own database, so that deleting rows and storing their
+ * messages are separate commits.
+ */
 final class JdbcForeignIntake extends JdbcIntakeTable implements ForeignIntake {
 
   private final ReaderPool readerPool;

@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Provides intake tables in the databases that have a dialect. */
+/**
+ * Opens an application's intake (outbox) table by its JDBC URL, in any database that has a {@code
+ * SqlDialect}.
+ */
 public final class JdbcIntakeProvider implements IntakeProvider {
 
   private static final String SCHEMA = "schema";
@@ -19,7 +22,7 @@ public final class JdbcIntakeProvider implements IntakeProvider {
   private static final Pattern JDBC_LIKE_URL =
       Pattern.compile("\\s*(jdbc|postgres|postgresql|mariadb|mysql|h2):", Pattern.CASE_INSENSITIVE);
 
-  /** One connection for the mover and one for the metrics. */
+  /** One connection for the task that moves rows into the store, and one for the metrics. */
   private static final String CONNECTIONS = "2";
 
   /**

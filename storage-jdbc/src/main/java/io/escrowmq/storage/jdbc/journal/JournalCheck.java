@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines the outcome of a local transaction from the journal table of a business database. The
  * table has a row {@code (key, 'C')} for each committed transaction, which the transaction writes
- * as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads
- * the row. The unique key makes the check wait for a transaction in flight, and makes a transaction
- * fail that tries to write its row after the check. The check needs only the privileges to insert
- * into and read this table. Supports PostgreSQL, MySQL, MariaDB and H2. Blocks for a few seconds at
- * most, even if the database's host disappears. Thread-safe.
+ * as its last statement. The check inserts the rollback row {@code (key, 'R')} unless a row exists,
+ * and then reads the row. The unique key makes the check wait for a transaction in flight, and
+ * makes a transaction fail that tries to write its row after the check. The check needs only the
+ * privileges to insert into and read this table. Supports PostgreSQL, MySQL, MariaDB and H2. Blocks
+ * for a few seconds at most, even if the database's host disappears. Thread-safe.
  */
 public final class JournalCheck implements AutoCloseable {
 
@@ -79,7 +79,8 @@ public final class JournalCheck implements AutoCloseable {
     this.database = new HikariDataSource(config);
     this.jdbi = JdbiFactory.create(database::getConnection);
     jdbi.getConfig(SqlStatements.class).setQueryTimeout(STATEMENT_SECONDS);
-    // Without this clause, PostgreSQL would log an error for every committed transaction.
+    // Without "on conflict", PostgreSQL would log a duplicate-key error whenever the checked
+    // transaction has committed.
     String quietly =
         url.text().startsWith("jdbc:postgresql:")
             ? " on conflict (" + location.keyColumn() + ") do nothing"
@@ -107,7 +108,7 @@ public final class JournalCheck implements AutoCloseable {
    *
    * @param table the table's name, optionally with a schema; letters, digits and {@code _}
    * @param keyColumn the primary key column
-   * @param stateColumn the column with {@code C} or {@code R}
+   * @param stateColumn the column with {@code C} for committed or {@code R} for rolled back
    */
   public record JournalLocation(
       String url,

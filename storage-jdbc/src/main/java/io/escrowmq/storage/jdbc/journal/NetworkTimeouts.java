@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The network timeouts for a host that may disappear silently. A statement timeout does not help in
- * that case, because the database either enforces it or must receive the cancellation.
+ * that case, because it depends on the database, which must either enforce the timeout or receive
+ * the driver's cancellation.
  *
  * @param connectSeconds the connect timeout
  * @param readSeconds the socket read timeout, which must be longer than any statement may take

@@ -1,6 +1,6 @@
 /**
- * Determines whether a local transaction in a business database was committed, by means of a
- * tombstone in its journal table.
+ * Determines whether a local transaction in a business database was committed, by inserting a
+ * rollback row into that database's journal table unless a commit row exists.
  *
  * <p>Start at {@link io.escrowmq.storage.jdbc.journal.JournalCheck}.
  */

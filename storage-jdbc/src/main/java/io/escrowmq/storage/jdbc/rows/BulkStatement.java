@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
  * @param byRow standard SQL with one parameter per column, executed once per row in a batch
  * @param fromArrays SQL with {@code %s} for the source of the rows ({@code unnest(...) as v(a0, a1,
  *     ...)}), for databases that accept columns as arrays
- * @param target the table and its columns in parentheses, if the rows can be copied into it, which
- *     requires that their types match the columns exactly
+ * @param target the table and its columns in parentheses, if PostgreSQL's {@code COPY} can be used,
+ *     which requires that the values' types match the columns exactly
  * @param types the types of the parameters
  */
 public record BulkStatement(
@@ -27,7 +27,7 @@ public record BulkStatement(
           "mq_queue",
           "queue_id int4, topic text, queue_no int4, min_offset int8, next_if_empty int8");
 
-  /** Parameters: new min, new next, id. */
+  /** Raises a queue's minimum offset. Parameters: minimum offset, next offset, queue id. */
   public static final BulkStatement TRIM_QUEUE =
       new BulkStatement(
           "update mq_queue set min_offset = ?, next_if_empty = ? where queue_id = ?",
@@ -48,7 +48,10 @@ public record BulkStatement(
   public static final String EACH_HOLD =
       "cross join lateral (select * from mq_hold where hold_id = a3 offset 0) h";
 
-  /** Parameters: offset, position, store time, hold id. The body stays in the database. */
+  /**
+   * Copies a held message from {@code mq_hold} to {@code mq_message} within the database.
+   * Parameters: offset, position, store time, hold id.
+   */
   public static final BulkStatement RELEASE =
       new BulkStatement(
           "insert into mq_message (queue_id, queue_offset, position, store_ms, "
@@ -77,7 +80,7 @@ public record BulkStatement(
 
   public static final BulkStatement DELETE_HOLD = delete("mq_hold", "hold_id", ColumnType.UUID);
 
-  /** Parameters: kind, wake-up time, attributes, id. */
+  /** Updates a hold. Parameters: kind, wake-up time, attributes, hold id. */
   public static final BulkStatement RESCHEDULE =
       new BulkStatement(
           "update mq_hold set kind = ?, wake_at_ms = ?, attributes = ? where hold_id = ?",

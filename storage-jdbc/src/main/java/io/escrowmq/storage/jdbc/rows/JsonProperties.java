@@ -18,7 +18,9 @@ import tools.jackson.core.json.JsonReadFeature;
  */
 public final class JsonProperties {
 
-  /** Lenient about strings, because applications build the text in SQL. */
+  /**
+   * Accepts sloppy escapes and number formats, because applications build the JSON by hand in SQL.
+   */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)

@@ -28,8 +28,10 @@ public final class MessageRow {
   private final SearchFields searchFields;
 
   /**
-   * Whether the message can be rebuilt byte for byte from the columns alone. It cannot if its
-   * properties text is unusual or its checksum was computed by the sender in another way.
+   * Whether the message can be rebuilt byte for byte from the columns alone. False if, for example,
+   * the properties text changes when converted to JSON and back, or the sender's checksum differs
+   * from {@code Message.crcOf(body)}. The column {@code exact} then stores the original bytes
+   * around the body.
    */
   private final boolean plain;
 
@@ -139,8 +141,8 @@ public final class MessageRow {
   }
 
   /**
-   * Sanitizes the columns that exist only for human readers, because databases do not accept every
-   * control character.
+   * Replaces NUL, which not every database accepts in text, with a space. The columns concerned are
+   * not used to rebuild the message.
    */
   private static @Nullable String readable(@Nullable String text) {
     return text == null ? null : text.replace('\0', ' ');

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A batch that is within all limits, with its messages copied into columns.
  *
- * @param mutations the original mutations, whose messages must no longer be accessed
+ * @param mutations the original mutations; read their messages from {@code rows}, which has copies
  * @param rows the message of each append and hold; null for other mutations
  * @param durable whether the commit must reach the disk
  * @param bytes the total size of messages, keys and values

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The committed offset bounds ({@link QueueHead}) of all queues. Written by the writer thread and
- * read by any thread. Only the owner of a store changes heads, so its cache is always correct.
+ * read by any thread. Only the owner of a store changes heads, so the owner's cache is never stale.
  * Takes about 150 bytes per queue.
  *
  * <p>Heads that were committed together become visible together: a reader that has seen a commit's
@@ -26,7 +26,10 @@ public final class QueueHeadCache {
   private final Map<QueueId, QueueHead> heads = new ConcurrentHashMap<>();
   private final ConcurrentNavigableMap<Integer, QueueId> names = new ConcurrentSkipListMap<>();
 
-  /** Held for writing while heads are published. Readers rarely need to take it. */
+  /**
+   * Write-locked while heads are published. Readers read optimistically, and lock only if a
+   * publication interfered.
+   */
   private final StampedLock publication = new StampedLock();
 
   @Nullable
@@ -81,7 +84,10 @@ public final class QueueHeadCache {
     return ends;
   }
 
-  /** Whether the message is below the minimum offset of its queue, and only its row is left. */
+  /**
+   * Whether the message is below the minimum offset of its queue, and so is invisible although its
+   * row still exists.
+   */
   public boolean isTrimmed(Message message) {
     return message.queueOffset() < bounds(message.queueId()).min();
   }

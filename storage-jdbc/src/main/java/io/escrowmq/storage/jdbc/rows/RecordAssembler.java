@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordAssembler {
 
-  /** The columns that {@link #read} expects, starting at its first column. The body comes last. */
+  /**
+   * The columns that {@link #read} expects, in this order, from the column index {@code first} on.
+   * The body comes last.
+   */
   public static final String COLUMNS =
       "size_bytes, born_ms, born_host, store_host, flag, system_flag, reconsume_times,"
           + " prepared_offset, properties, body_crc, exact, body";

@@ -89,7 +89,10 @@ final class BucketRotation {
         .orElse(-1L);
   }
 
-  /** Switches a group that is about to begin to the next bucket if the current one is full. */
+  /**
+   * If the current bucket is full and the next one exists, advances the last position in {@code
+   * counters}, so that the coming group commit writes to the next bucket.
+   */
   void rotateIfFull(StoreCounters counters) {
     JdbcBucket current = active;
     if (current != null
@@ -123,7 +126,7 @@ final class BucketRotation {
     return id == null || id.heldBefore == null ? 0 : id.heldBefore.sizeBytes();
   }
 
-  /** Creates the next bucket in a separate transaction, if it is due. */
+  /** Creates the next bucket in a separate transaction, once the current bucket is half full. */
   void createNextIfDue(WriterSession session, long nowNs) throws SQLException {
     JdbcBucket current = active;
     if (current == null

@@ -27,7 +27,10 @@ public final class DueTimeLowerBounds {
     of(kind).lower(wakeAtMs);
   }
 
-  /** Discards all bounds, because they may be wrong. */
+  /**
+   * Discards all bounds after a lost connection, when the database may have holds that this class
+   * has not seen.
+   */
   public void reset() {
     lowerBounds.values().forEach(lowerBound -> lowerBound.lower(Long.MIN_VALUE));
   }
@@ -56,8 +59,8 @@ public final class DueTimeLowerBounds {
     }
 
     /**
-     * Ends a scan that found no hold before the given time, which is {@link Long#MIN_VALUE} if the
-     * scan failed.
+     * Ends a scan that found no hold with a wake-up time before {@code firstMs}, and raises the
+     * bound if the scan may. Pass {@link Long#MIN_VALUE} if the scan failed.
      */
     public synchronized void end(DueScan scan, long firstMs) {
       if (scan.raises) {

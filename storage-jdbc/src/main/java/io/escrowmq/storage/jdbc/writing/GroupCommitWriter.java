@@ -73,8 +73,8 @@ public final class GroupCommitWriter implements Runnable {
   @Override
   public void run() {
     while (!jobs.isDrained()) {
-      // Reconnects before taking jobs, so that the watchdog can still remove the jobs that wait in
-      // the meantime.
+      // Reconnect before taking jobs: while reconnecting blocks, the jobs stay in the queue, where
+      // the watchdog can fail them as certainly not written.
       reconnect();
       List<WriterJob> group = jobs.take(session == null ? RECONNECT_MS : IDLE_MS);
       watchdog.workStarted(group);
@@ -143,7 +143,8 @@ public final class GroupCommitWriter implements Runnable {
         if (healthTracker.isDown()) {
           onConnectionLost(e);
         } else {
-          // The database itself may be available, so new writes wait for the next connection.
+          // Only this connection may have failed, so do not mark the store as down: new writes then
+          // wait for the reconnect instead of failing.
           LOG.info("the connection to the database has ended: {}", SqlFailure.firstLine(e));
           dropSession(e);
         }
@@ -152,8 +153,8 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   private void write(List<WriterJob.Write> all, int attempt) {
-    // The caller of a batch that timed out no longer waits, and writing the batch now would only
-    // create a duplicate.
+    // Skip batches that have timed out. Their callers got an error and may retry, so writing such a
+    // batch now could create a duplicate.
     List<WriterJob.Write> group = all.stream().filter(job -> !job.isCompleted()).toList();
     WriterSession open = session;
     if (group.isEmpty()) {

@@ -43,8 +43,8 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
   }
 
   /**
-   * Writes only new queues and new minimum offsets, because the next offset is derived from the
-   * messages.
+   * Writes new queues and raised minimum offsets to {@code mq_queue}. Appends need no update there,
+   * because a queue's next offset is derived from its messages.
    */
   private void writeHeads(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> fresh = new ArrayList<>();
@@ -195,8 +195,8 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
   }
 
   /**
-   * Deletes one page of the messages below raised minimum offsets. The next retention run deletes
-   * the other messages, and all index rows.
+   * Deletes up to {@code RetentionDeleter.PAGE} of the messages that this group has trimmed.
+   * Retention later deletes the remaining messages, and the key index rows.
    */
   private void trim(GroupOverlay overlay) {
     long room = RetentionDeleter.PAGE;

@@ -22,10 +22,13 @@ import org.jdbi.v3.core.JdbiException;
  */
 record GroupLog(Handle handle, SqlDialect dialect) {
 
-  /** The epoch of the first row, and of the row with which an owner releases the store. */
+  /**
+   * The epoch that marks the store as unowned: in the table's initial row, and in the row with
+   * which an owner releases the store.
+   */
   static final long NO_OWNER = 0;
 
-  /** The SQLSTATE of the failure for an empty table. */
+  /** The SQLSTATE that {@code newest()} reports if {@code mq_group} is empty. */
   static final String NO_DATA = "02000";
 
   /** The minimum number of rows that are kept. */
@@ -47,7 +50,10 @@ record GroupLog(Handle handle, SqlDialect dialect) {
           + " :queueId, :storeMs, :messages, :bytes, :holds from (<nextGroupNumber>) g"
           + " where next_no = :groupNo";
 
-  /** Uses two bounds, so that previously deleted rows are not scanned again. */
+  /**
+   * Deletes old rows. The lower bound keeps the database from scanning rows that were deleted
+   * earlier.
+   */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
 
   /** The newest row, and the epoch of the session that wrote it. */
@@ -89,8 +95,8 @@ record GroupLog(Handle handle, SqlDialect dialect) {
   }
 
   /**
-   * Inserts the row of the last group. Throws {@link StoreTakenOverException} if another session
-   * has already written it.
+   * Inserts the row with the number {@code counters.lastGroup}. Throws {@link
+   * StoreTakenOverException} unless that number directly follows the newest row's.
    */
   void add(long epoch, StoreCounters counters) throws SQLException {
     if (!insert(epoch, counters)) {

@@ -80,7 +80,7 @@ public final class JdbcRetentionTask {
   public synchronized void retain() {
     clock.persist();
     RetentionDeleter.RetentionCutoffs cutoffs = retentionDeleter.cutoffs(clock);
-    // Trimmed messages go first, so that they do not count against the size limit.
+    // Delete trimmed messages first, so that they do not count against the size limit.
     for (int queueId : readerPool.read(TrimmedMessages::queues)) {
       runPages(retentionDeleter.trimmedMessages(queueId));
     }

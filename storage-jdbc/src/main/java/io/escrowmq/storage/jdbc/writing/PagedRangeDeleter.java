@@ -60,7 +60,9 @@ final class PagedRangeDeleter {
     return from < bound;
   }
 
-  /** Records that the rows below the value were deleted in another way. */
+  /**
+   * Records that the rows below the value are already gone, because their partition was dropped.
+   */
   void skipTo(long value) {
     from = Math.max(from, value);
   }

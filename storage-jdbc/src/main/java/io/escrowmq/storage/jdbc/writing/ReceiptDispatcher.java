@@ -39,7 +39,10 @@ public final class ReceiptDispatcher implements AutoCloseable {
     });
   }
 
-  /** Notifies listeners of queues that turned out to be longer than was known. */
+  /**
+   * Notifies listeners of messages that the writer found after reconnecting, as from a commit whose
+   * response was lost.
+   */
   public void notifyGrown(Map<QueueId, Long> grown) {
     thread.execute(() -> listeners.announce(grown));
   }

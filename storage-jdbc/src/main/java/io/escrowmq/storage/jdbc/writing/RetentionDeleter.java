@@ -89,8 +89,8 @@ public final class RetentionDeleter {
   }
 
   /**
-   * Returns the offset ranges that were deleted since the last call. Must not be called while a
-   * step is running.
+   * Returns the offset ranges that were deleted since the last call. Must not be called while the
+   * writer thread runs a retention job.
    */
   Map<QueueId, QueueBounds> takeDeletedRanges() {
     Map<QueueId, QueueBounds> taken = deletedRanges;

@@ -20,8 +20,8 @@ record RewindRecorder(Handle handle, SqlDialect dialect, BucketRegistry bucketRe
 
   /**
    * Writes the rows that describe the rewind, and advances the counters to those of the next group.
-   * The positions of lost messages are not reused, because they are part of message ids. They are
-   * reused only if the rewind also lost the partition that covers them.
+   * The positions of lost messages are skipped, because they are part of message ids, unless the
+   * rewind also lost the partition that covers those positions.
    */
   void record(RewindDetector.Detection detection, StoreCounters counters) throws SQLException {
     counters.lastGroup++;

@@ -121,8 +121,8 @@ public final class StoreOwnershipGuard {
 
   /**
    * Checks, within the first transaction, that the session may continue after the newest row of the
-   * {@link GroupLog}. A later owner either sees the row that this session adds, or writes that
-   * row's number first, which makes this session fail.
+   * {@link GroupLog}. A competing server either sees the row that this session adds, or inserts a
+   * row with the same number first, which makes this session fail.
    *
    * @throws StoreTakenOverException if another server has written to the store
    * @throws StoreRewoundException if the database went back in time, and the session must not
@@ -164,7 +164,8 @@ public final class StoreOwnershipGuard {
    * restore loads the tables one by one, so the newest group's row may exist before the messages
    * do.
    *
-   * @throws StoreRewoundException if messages are missing, whose offsets a write would reuse
+   * @throws StoreRewoundException if messages are missing, because a write would reuse their
+   *     offsets
    */
   void requireCompleteTables(Map<QueueId, QueueHead> found) throws StoreRewoundException {
     if (tablesChanged && !rewound && rewindDetector.lacksMessages(found)) {
@@ -173,8 +174,9 @@ public final class StoreOwnershipGuard {
   }
 
   /**
-   * Whether another server wrote the newest row. A row with an earlier epoch than this server's is
-   * not enough evidence, because a database crash may have lost this server's non-durable commits.
+   * Whether another server wrote the newest row. A row with an earlier epoch than this server's
+   * counts only if its number is above {@code ownGroup}; otherwise a database crash may merely have
+   * lost this server's non-durable commits.
    */
   private boolean isOfAnotherServer(Newest newest) {
     return newest.epoch() > triedEpoch || (newest.epoch() < ownEpoch && newest.number() > ownGroup);
@@ -194,8 +196,8 @@ public final class StoreOwnershipGuard {
     if (locks.tryLockStore(handle)) {
       return;
     }
-    // With a lease, any session that still holds the lock has lost the shard: its server has
-    // stopped, hangs or is partitioned.
+    // This server holds the shard's lease, so a session that still holds the lock belongs to a
+    // former owner, which has stopped, hangs or is partitioned. Evict that session.
     if (connectionFactory.shard().isPresent()) {
       locks.evict(handle);
       if (locks.tryLockStore(handle)) {

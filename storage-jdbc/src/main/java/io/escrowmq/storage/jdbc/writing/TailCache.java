@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the newest committed messages in memory, so that consumers that keep up do not read from
- * the database. It holds a gapless range of offsets for each queue, and also the newest held
- * messages, because releasing a held message copies it inside the database, so that the writer
- * never sees its bytes again. Filled by the writer thread and read by any thread.
+ * the database. Each queue has a gapless range of offsets in the cache. The newest held messages
+ * are cached too: a release copies the message inside the database, so the writer would not have
+ * its bytes otherwise. Filled by the writer thread and read by any thread.
  *
  * <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a
  * whole. The cache therefore consists of a few large arrays that the garbage collector neither
@@ -154,7 +154,10 @@ public final class TailCache {
     }
   }
 
-  /** Clears the cache, because another server may have advanced the store. */
+  /**
+   * Clears the cache after a lost connection, because another server may write to the store
+   * meanwhile.
+   */
   public void clear() {
     windows.clear();
     held.clear();

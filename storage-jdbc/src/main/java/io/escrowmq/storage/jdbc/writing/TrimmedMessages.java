@@ -6,7 +6,7 @@ import org.jdbi.v3.core.Handle;
 
 /**
  * Deletes the rows of messages below the minimum offset of their queue, in pages. No reader sees
- * these messages, so a trim of any size takes effect at once and leaves the rest to the retention.
+ * these messages, so a trim of any size takes effect at once and retention deletes the rows later.
  */
 final class TrimmedMessages {
 

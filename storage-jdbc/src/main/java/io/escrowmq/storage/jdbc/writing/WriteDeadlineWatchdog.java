@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fails writes at their deadline while the database hangs because it is stopped, unreachable or
  * blocked by another session's lock. Queued writes are removed and certainly did not happen. Writes
- * that the writer has sent to the database fail with an unknown outcome, which the writer then
- * determines for itself. New writes are rejected until the database responds again. Thread-safe.
+ * that the writer has sent to the database fail with an unknown outcome, although the writer later
+ * finds out whether they were committed. New writes are rejected until the database responds again.
+ * Thread-safe.
  */
 public final class WriteDeadlineWatchdog implements AutoCloseable {
 
@@ -65,7 +66,10 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
     healthTracker.onResponse();
   }
 
-  /** Runs one check. The thread does this many times per deadline. */
+  /**
+   * Fails the writes that are overdue. The watchdog's thread calls this method up to 50 times per
+   * deadline period.
+   */
   public synchronized void check() {
     long now = time.nanos();
     boolean slept = now - lastCheckNs > deadlineNs / 5;

@@ -53,7 +53,10 @@ public sealed interface WriterJob {
   /** Work that needs the writer's connection. */
   @FunctionalInterface
   interface Work {
-    /** Runs inside a transaction that the writer commits. Returns true if more work remains. */
+    /**
+     * Runs on the writer thread, and must commit or roll back the session's transaction itself.
+     * Returns true if more work remains.
+     */
     boolean run(WriterSession session) throws SQLException;
   }
 }

@@ -68,7 +68,9 @@ public final class WriterSession {
     /** The batch was evaluated, and either applied or rejected. */
     record Receipt(WriteReceipt receipt) implements BatchResult {}
 
-    /** The batch was rejected by a precondition that throws an exception. */
+    /**
+     * The batch was fenced: its receipt fails with an exception instead of reporting a rejection.
+     */
     record Refusal(RuntimeException reason) implements BatchResult {}
   }
 
@@ -113,15 +115,15 @@ public final class WriterSession {
       ownership.begin(handle, groups);
       dialect.prepareWriter(handle);
       CommitDurability durability = CommitDurability.of(dialect, handle);
-      // Auto-commit stays off, and transactions end on the connection. Handle.begin() and commit()
-      // would switch auto-commit twice per group, which costs two round trips on MariaDB. Without
+      // Keep auto-commit off and commit on the JDBC connection. Handle.begin() and commit() would
+      // switch auto-commit twice per group, which costs two round trips on MariaDB. Without
       // begin(), Handle.commit() and rollback() do nothing.
       handle.getConnection().setAutoCommit(false);
       GroupLog.Newest newest = groups.newest();
       ownership.requireMayContinue(handle, newest);
       StoreCounters counters = newest.counters().copy();
       counters.lastGroup++;
-      // From here on, no other session can commit a group that this session does not know of.
+      // This row fences earlier sessions: their next commit would need the same group number.
       groups.add(newest.nextEpoch(), counters);
       BucketRotation rotation =
           BucketRotation.begin(handle, dialect, bucketRegistry, counters.lastPosition);
@@ -167,7 +169,10 @@ public final class WriterSession {
     return initial.newest.nextEpoch();
   }
 
-  /** Returns the queues that had more messages than was known, with their next offsets. */
+  /**
+   * Returns the queues that had more messages in the database than in the cache when this session
+   * opened, with their next offsets.
+   */
   public Map<QueueId, Long> grown() {
     return initial.grown;
   }
@@ -185,7 +190,7 @@ public final class WriterSession {
     return dialect;
   }
 
-  /** Creates the next bucket if it is due. */
+  /** Creates the next bucket (table partition) once the current one is half full. */
   public void createNextBucketIfDue(long nowNs) throws SQLException {
     initial.rotation.createNextIfDue(this, nowNs);
   }
@@ -358,8 +363,8 @@ public final class WriterSession {
   }
 
   /**
-   * Publishes the heads, and returns the next offsets of the queues that had more messages than was
-   * known.
+   * Puts the heads into the cache, and returns the next offsets of the queues that have grown
+   * beyond their cached head.
    */
   private static Map<QueueId, Long> publish(
       Map<QueueId, QueueHead> found, QueueHeadCache queueHeadCache) {
