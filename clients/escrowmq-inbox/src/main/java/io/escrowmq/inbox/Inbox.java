@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -127,10 +126,10 @@ public final class Inbox {
         complete = true;
         return first;
       } finally {
-        if (!complete) {
-          rollBack(connection);
+        // After a failed rollback, enabling auto-commit would commit the partial work.
+        if (complete || rollBack(connection)) {
+          connection.setAutoCommit(before);
         }
-        connection.setAutoCommit(before);
       }
     }
   }
@@ -330,12 +329,13 @@ public final class Inbox {
     }
   }
 
-  private static void rollBack(Connection connection) {
+  /** Returns whether the rollback succeeded. Callers report the failure that required it. */
+  private static boolean rollBack(Connection connection) {
     try {
       connection.rollback();
+      return true;
     } catch (SQLException e) {
-      // A connection that cannot roll back is lost, and the database rolls back automatically.
-      Objects.requireNonNull(e);
+      return false;
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -178,11 +179,7 @@ abstract class InboxContract {
   }
 
   static DataSource connectingTo(String url) {
-    return (DataSource)
-        Proxy.newProxyInstance(
-            InboxContract.class.getClassLoader(),
-            new Class<?>[] {DataSource.class},
-            (proxy, method, arguments) -> DriverManager.getConnection(url));
+    return proxy(DataSource.class, (self, method, arguments) -> DriverManager.getConnection(url));
   }
 
   @Test
@@ -305,6 +302,44 @@ abstract class InboxContract {
     assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", overtaken))
         .hasMessageContaining("was rolled back");
     assertThat(effects(source)).containsExactly("m1/second");
+  }
+
+  @Test
+  void workThatFailsIsNotCommittedIfTheRollbackFailsToo() throws Exception {
+    DataSource source = fresh();
+    Work<SQLException> failing =
+        c -> {
+          effect(c, "m1", "partial");
+          throw new IllegalStateException("after the first effect");
+        };
+
+    assertThatThrownBy(() -> inbox.once(withFailingRollbacks(source), GROUP, "m1", failing))
+        .hasMessage("after the first effect");
+
+    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "again"))).isTrue();
+    assertThat(effects(source)).containsExactly("m1/again");
+  }
+
+  private static DataSource withFailingRollbacks(DataSource source) {
+    return proxy(
+        DataSource.class,
+        (dataSource, getConnection, none) -> {
+          Connection connection = source.getConnection();
+          return proxy(
+              Connection.class,
+              (self, method, arguments) -> {
+                if (method.getName().equals("rollback")) {
+                  throw new SQLException("the rollback timed out");
+                }
+                return method.invoke(connection, arguments);
+              });
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            InboxContract.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
