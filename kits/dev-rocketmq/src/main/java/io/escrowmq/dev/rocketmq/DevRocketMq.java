@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Runs Apache RocketMQ as child processes on the loopback address: a name server and brokers, sized
- * for a test. Not thread-safe.
+ * Runs Apache RocketMQ as child processes: a name server and brokers, sized for a test. The client
+ * ports of release 5 accept only local connections. Not thread-safe.
  */
 public final class DevRocketMq implements AutoCloseable {
 
@@ -195,7 +195,7 @@ public final class DevRocketMq implements AutoCloseable {
 
   private void startNameServer() throws IOException, InterruptedException {
     Path configuration = home.resolve("namesrv.properties");
-    Files.writeString(configuration, "listenPort=" + nameServerPort + "\n");
+    Files.writeString(configuration, "bindAddress=127.0.0.1\nlistenPort=" + nameServerPort + "\n");
     String main = "org.apache.rocketmq.namesrv.NamesrvStartup";
     launch("namesrv", command(main, "namesrv", "-Xmx128m", configuration), nameServerPort);
   }
@@ -208,6 +208,7 @@ public final class DevRocketMq implements AutoCloseable {
     all.putAll(REGISTRATION_SETTINGS);
     all.put("listenPort", Integer.toString(port));
     all.put("haListenPort", Integer.toString(freePort()));
+    all.put("bindAddress", "127.0.0.1");
     all.put("brokerIP1", "127.0.0.1");
     all.put("brokerName", name);
     all.put("namesrvAddr", nameServer());
