@@ -1,6 +1,6 @@
 package io.escrowmq.server;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeReloader;
 import io.escrowmq.node.RunningServer;
@@ -64,7 +64,7 @@ public final class NodeLifecycle implements SmartLifecycle {
 
   /** Returns the brokers that currently run on the server. */
   public static List<BrokerServices> brokers(RunningServer server) {
-    return server instanceof EscrowCluster cluster
+    return server instanceof ClusterServer cluster
         ? cluster.brokers().stream().flatMap(it -> cluster.localBroker(it).stream()).toList()
         : List.of(server.services());
   }

@@ -1,6 +1,6 @@
 package io.escrowmq.server;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeEnvironment;
 import io.escrowmq.node.NodeReloader;
@@ -88,7 +88,7 @@ final class NodeStarter
       case RUNNING -> false;
       case FAILED, CANCELLED -> true;
       case SUCCESS ->
-          !(node.resultNow() instanceof EscrowCluster cluster)
+          !(node.resultNow() instanceof ClusterServer cluster)
               || cluster.replicas().isEmpty()
               || (!cluster.shards().isEmpty()
                   && cluster.shards().stream().allMatch(ShardState::isServed));
@@ -132,7 +132,7 @@ final class NodeStarter
   private RunningServer run(EscrowSettings settings) {
     return settings.cluster().shards() == 0
         ? EscrowNode.start(NodeSettingsFactory.from(settings), nodeEnvironment.withSpans(spans))
-        : EscrowCluster.start(
+        : ClusterServer.start(
             NodeSettingsFactory.from(settings), NodeSettingsFactory.cluster(settings), spans);
   }
 

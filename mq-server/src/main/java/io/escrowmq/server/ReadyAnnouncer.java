@@ -1,6 +1,6 @@
 package io.escrowmq.server;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.tls.CertificateRenewed;
@@ -80,7 +80,7 @@ record ReadyAnnouncer(
 
   private void announce(RunningServer node) {
     Map<String, String> listening = addresses.of(node);
-    if (node instanceof EscrowCluster cluster) {
+    if (node instanceof ClusterServer cluster) {
       cluster.announceAdminAddress(addresses.advertisedHttp());
     }
     sendWarmUpRequests(node);

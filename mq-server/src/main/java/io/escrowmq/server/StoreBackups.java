@@ -1,6 +1,6 @@
 package io.escrowmq.server;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.backup.BackupManager;
 import io.escrowmq.node.backup.BackupState;
@@ -35,7 +35,7 @@ public final class StoreBackups implements SmartLifecycle {
    */
   public Optional<BackupState> begin(Optional<String> to, boolean verify, boolean toArchive) {
     RunningServer server = lifecycle.require();
-    return server instanceof EscrowCluster && server.snapshots().isEmpty()
+    return server instanceof ClusterServer && server.snapshots().isEmpty()
         ? Optional.empty()
         : Optional.of(
             toArchive

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /** A running server, either standalone or one of several on a shared store. Thread-safe. */
-public sealed interface RunningServer extends AutoCloseable permits EscrowNode, EscrowCluster {
+public sealed interface RunningServer extends AutoCloseable permits EscrowNode, ClusterServer {
 
   /** Returns the settings with which the server was started. */
   NodeSettings settings();

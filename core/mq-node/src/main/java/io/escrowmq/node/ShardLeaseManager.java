@@ -150,7 +150,7 @@ final class ShardLeaseManager {
     wakeUp.release();
   }
 
-  /** See {@link EscrowCluster#drain}. */
+  /** See {@link ClusterServer#drain}. */
   void drain(boolean wanted) {
     placement.drain(wanted);
     wakeUp.release();

@@ -7,7 +7,7 @@
  * and metrics to the same class. A {@link io.escrowmq.node.NodeStartException} gives the reason and
  * the remedy for a failed start.
  *
- * <p>{@link io.escrowmq.node.EscrowCluster} starts one of several servers on a shared store
+ * <p>{@link io.escrowmq.node.ClusterServer} starts one of several servers on a shared store
  * instead. {@link io.escrowmq.node.ShardLeaseManager} manages that server's leases, and each owned
  * shard is an {@code EscrowNode}.
  */

@@ -1,6 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.ShardStatsAggregator;
@@ -120,7 +120,7 @@ final class NodeMetrics implements MultiCollector {
   }
 
   private SortedMap<String, Long> statistics(RunningServer node) {
-    return node instanceof EscrowCluster cluster ? cluster.statistics(shards) : node.statistics();
+    return node instanceof ClusterServer cluster ? cluster.statistics(shards) : node.statistics();
   }
 
   private void add(Map<String, Long> values, String statistic, long value) {

@@ -1,6 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;
@@ -18,7 +18,7 @@ final class ReplicaLagMetrics {
   static void add(RunningServer node, GaugeCollector gauges) {
     // The maximum is always present, so that an alert can query it on every server.
     gauges.max("escrowmq_replica_lag_max_ms", 0);
-    if (node instanceof EscrowCluster cluster) {
+    if (node instanceof ClusterServer cluster) {
       for (ShardReplicas shard : cluster.replicas()) {
         if (shard.leader().filter(it -> it.server().equals(cluster.serverName())).isPresent()) {
           shard.replicas().stream()

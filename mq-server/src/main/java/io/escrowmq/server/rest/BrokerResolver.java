@@ -3,7 +3,7 @@ package io.escrowmq.server.rest;
 import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.http.api.TransactionHandlers;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -62,7 +62,7 @@ public record BrokerResolver(
    */
   public BrokerServices first() {
     RunningServer server = lifecycle.require();
-    return (server instanceof EscrowCluster cluster
+    return (server instanceof ClusterServer cluster
             ? local(cluster, cluster.brokerOf(0))
             : server.services())
         .as(caller.current());
@@ -90,14 +90,14 @@ public record BrokerResolver(
    * several brokers.
    */
   boolean targetsOneBroker() {
-    return !(lifecycle.require() instanceof EscrowCluster) || request.getParameter(BROKER) != null;
+    return !(lifecycle.require() instanceof ClusterServer) || request.getParameter(BROKER) != null;
   }
 
   /** Returns the name of the current request's broker if the cluster has several brokers. */
   Optional<String> brokerNameIfSeveral() {
     return Optional.ofNullable(request.getParameter(BROKER))
         .filter(_ ->
-            lifecycle.require() instanceof EscrowCluster cluster && cluster.brokers().size() > 1);
+            lifecycle.require() instanceof ClusterServer cluster && cluster.brokers().size() > 1);
   }
 
   /**
@@ -115,13 +115,13 @@ public record BrokerResolver(
    */
   public BrokerServices unchecked() {
     String name = request.getParameter(BROKER);
-    if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {
+    if (lifecycle.require() instanceof ClusterServer cluster && name != null) {
       return local(cluster, name);
     }
     return lifecycle.require().services();
   }
 
-  private static BrokerServices local(EscrowCluster cluster, String name) {
+  private static BrokerServices local(ClusterServer cluster, String name) {
     return cluster
         .localBroker(name)
         .orElseThrow(() ->

@@ -2,7 +2,7 @@ package io.escrowmq.server.rest;
 
 import io.escrowmq.http.api.ContentType;
 import io.escrowmq.http.api.JsonRequests;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
 import io.escrowmq.server.rest.RouteResolver.Route;
@@ -70,7 +70,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   protected void doFilterInternal(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    if (!(lifecycle.node().orElse(null) instanceof EscrowCluster cluster)) {
+    if (!(lifecycle.node().orElse(null) instanceof ClusterServer cluster)) {
       chain.doFilter(request, response);
       return;
     }
@@ -91,7 +91,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   }
 
   private void routeWithoutBroker(
-      EscrowCluster cluster,
+      ClusterServer cluster,
       Route route,
       HttpServletRequest request,
       HttpServletResponse response,
@@ -127,7 +127,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   }
 
   private void routeToBroker(
-      EscrowCluster cluster,
+      ClusterServer cluster,
       String broker,
       Route route,
       HttpServletRequest request,
@@ -148,7 +148,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
    * one.
    */
   private void streamFromBroker(
-      EscrowCluster cluster,
+      ClusterServer cluster,
       String broker,
       HttpServletRequest request,
       HttpServletResponse response)
@@ -201,7 +201,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
    * forwarded as GET, because merging needs the response bodies.
    */
   private BrokerResponse scatter(
-      EscrowCluster cluster, Class<? extends MergeFunction> function, HttpServletRequest original)
+      ClusterServer cluster, Class<? extends MergeFunction> function, HttpServletRequest original)
       throws IOException {
     HttpServletRequest request =
         new HttpServletRequestWrapper(original) {
@@ -226,7 +226,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   }
 
   private BrokerResponse forward(
-      EscrowCluster cluster, String broker, HttpServletRequest request, byte[] body) {
+      ClusterServer cluster, String broker, HttpServletRequest request, byte[] body) {
     try {
       HttpResponse<String> brokerResponse =
           send(cluster, broker, request, body, BodyHandlers.ofString());
@@ -240,7 +240,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   }
 
   private <T> HttpResponse<T> send(
-      EscrowCluster cluster,
+      ClusterServer cluster,
       String broker,
       HttpServletRequest request,
       byte[] body,
@@ -277,7 +277,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   }
 
   private HttpRequest forwarded(
-      EscrowCluster cluster,
+      ClusterServer cluster,
       ServerState server,
       String broker,
       HttpServletRequest request,
@@ -326,7 +326,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
    * @throws ApiException if the broker is unavailable or rejects the call
    */
   public BrokerResponse post(
-      EscrowCluster cluster, String broker, HttpServletRequest original, String path, Record body) {
+      ClusterServer cluster, String broker, HttpServletRequest original, String path, Record body) {
     HttpServletRequest request =
         new HttpServletRequestWrapper(original) {
           @Override

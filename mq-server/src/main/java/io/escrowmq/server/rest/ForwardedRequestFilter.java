@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -82,7 +82,7 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
    * key is unavailable.
    */
   Optional<String> header(
-      EscrowCluster cluster, String broker, HttpServletRequest request, URI target) {
+      ClusterServer cluster, String broker, HttpServletRequest request, URI target) {
     String address = InetAddress.ofLiteral(request.getRemoteAddr()).getHostAddress();
     String timeMs = Long.toString(time.nowMs());
     String path = target.getRawPath();
@@ -97,7 +97,7 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
     String broker = request.getParameter(BrokerResolver.BROKER);
     if (parts.length != 3
         || broker == null
-        || !(lifecycle.node().orElse(null) instanceof EscrowCluster cluster)
+        || !(lifecycle.node().orElse(null) instanceof ClusterServer cluster)
         || !isRecent(parts[1])) {
       return Optional.empty();
     }
@@ -119,7 +119,7 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
     }
   }
 
-  private Optional<byte[]> key(EscrowCluster cluster, String broker) {
+  private Optional<byte[]> key(ClusterServer cluster, String broker) {
     byte[] known = keys.get(broker);
     if (known != null) {
       return Optional.of(known);

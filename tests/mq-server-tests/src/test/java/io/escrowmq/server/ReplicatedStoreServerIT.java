@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.commandline.CliRun;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.spi.storage.QueueId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,7 +49,7 @@ final class ReplicatedStoreServerIT {
   }
 
   private static MessageBroker broker(RunningServer server, String name) {
-    EscrowCluster cluster = (EscrowCluster) server.context().getBean(NodeLifecycle.class).require();
+    ClusterServer cluster = (ClusterServer) server.context().getBean(NodeLifecycle.class).require();
     return (MessageBroker)
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)

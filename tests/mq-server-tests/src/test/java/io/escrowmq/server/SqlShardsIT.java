@@ -3,7 +3,7 @@ package io.escrowmq.server;
 import static io.escrowmq.server.SqlTestServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
@@ -27,8 +27,8 @@ final class SqlShardsIT {
   @Test
   void trialsAndChangesReachAllBrokers(@TempDir Path folder) throws Exception {
     try (SqlTestServer server = start(folder)) {
-      EscrowCluster cluster =
-          (EscrowCluster) server.server().context().getBean(NodeLifecycle.class).require();
+      ClusterServer cluster =
+          (ClusterServer) server.server().context().getBean(NodeLifecycle.class).require();
       SqlTestServer.eventually(() -> server.admin("sql list"));
       server.admin("topic create sales");
       cluster
@@ -61,8 +61,8 @@ final class SqlShardsIT {
   void allBrokersStoreTheSameEpochOfADelivery(@TempDir Path folder) throws Exception {
     String script = "CREATE TABLE silent (n INT) WITH ('deliver-to' = 'hook');";
     try (SqlTestServer server = start(folder)) {
-      EscrowCluster cluster =
-          (EscrowCluster) server.server().context().getBean(NodeLifecycle.class).require();
+      ClusterServer cluster =
+          (ClusterServer) server.server().context().getBean(NodeLifecycle.class).require();
       SqlTestServer.eventually(() -> server.admin("sql list"));
       server.admin("sql apply calls --broker " + cluster.brokerOf(1) + " -e", script);
       long first = epochs(cluster).getFirst();
@@ -76,7 +76,7 @@ final class SqlShardsIT {
     }
   }
 
-  private static List<Long> epochs(EscrowCluster cluster) {
+  private static List<Long> epochs(ClusterServer cluster) {
     return NodeLifecycle.brokers(cluster).stream()
         .flatMap(it -> it.operations().jobs().list().stream())
         .flatMap(it -> it.plan().deliveryEpochs().stream())

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.commandline.common.ExitCode;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Finding;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -68,8 +68,8 @@ final class StreamOperationsIT {
     server.close();
   }
 
-  private static EscrowCluster cluster() {
-    return (EscrowCluster) server.context().getBean(NodeLifecycle.class).require();
+  private static ClusterServer cluster() {
+    return (ClusterServer) server.context().getBean(NodeLifecycle.class).require();
   }
 
   private static BrokerServices broker(String name) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
+import io.escrowmq.stream.coordinator.InstanceReports;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.ReadEvents;
@@ -17,7 +18,6 @@ import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.stream.coordinator.VolatileProgress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,7 +53,7 @@ public final class MemoryBroker implements StreamRequests {
   private final Map<String, List<Commit.Output>> results = new HashMap<>();
   private Optional<ApplicationRow> application = Optional.empty();
   private boolean refusesCommit;
-  private final VolatileProgress progress = new VolatileProgress();
+  private final InstanceReports progress = new InstanceReports();
 
   /** Assigns store times, which never decrease, and numbers the messages of each millisecond. */
   private static final class StoreClock {

@@ -4,11 +4,11 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.InstanceReports;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.stream.coordinator.VolatileProgress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class ApplicationState {
    */
   volatile boolean verifyAllSizes;
 
-  final VolatileProgress progress = new VolatileProgress();
+  final InstanceReports progress = new InstanceReports();
 
   private final TaskAssignment assignment;
   private final Map<String, WriterWatermarkGate> writerGates = new ConcurrentHashMap<>();

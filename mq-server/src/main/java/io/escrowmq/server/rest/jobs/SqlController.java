@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
 import io.escrowmq.server.rest.AnsweredBy;
@@ -147,7 +147,7 @@ final class SqlController {
   }
 
   private List<Function<SampleRequest, SamplePage>> sources() {
-    if (brokers.lifecycle().require() instanceof EscrowCluster cluster
+    if (brokers.lifecycle().require() instanceof ClusterServer cluster
         && cluster.brokers().size() > 1) {
       return cluster.brokers().stream()
           .<Function<SampleRequest, SamplePage>>map(broker ->

@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest.servers;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
@@ -68,7 +68,7 @@ record ClusterController(
   }
 
   private static List<Member> servers(RunningServer node) {
-    return node instanceof EscrowCluster cluster
+    return node instanceof ClusterServer cluster
         ? cluster.servers().stream()
             .map(server -> new Member(server.name(), server.address(), server.http()))
             .toList()
@@ -76,7 +76,7 @@ record ClusterController(
   }
 
   private static List<BrokerView> brokers(RunningServer node) {
-    return node instanceof EscrowCluster cluster
+    return node instanceof ClusterServer cluster
         ? cluster.shards().stream()
             .map(shard ->
                 new BrokerView(

@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest.servers;
 
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
@@ -76,7 +76,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   /** Lists the members of the store. */
   @GetMapping
   MembersView list() {
-    return lifecycle.require() instanceof EscrowCluster cluster
+    return lifecycle.require() instanceof ClusterServer cluster
         ? view(cluster)
         : new MembersView(List.of());
   }
@@ -89,7 +89,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
   @RequiresRole(Role.ADMIN)
   MembersView add(@RequestBody NewMember request) {
-    EscrowCluster cluster = require();
+    ClusterServer cluster = require();
     if (Boolean.TRUE.equals(request.standby())) {
       cluster.members().addStandby(request.member());
     } else {
@@ -103,13 +103,13 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
   @RequiresRole(Role.ADMIN)
   MembersView remove(@PathVariable String member) {
-    EscrowCluster cluster = require();
+    ClusterServer cluster = require();
     cluster.members().remove(member);
     return view(cluster);
   }
 
-  private EscrowCluster require() {
-    if (lifecycle.require() instanceof EscrowCluster cluster) {
+  private ClusterServer require() {
+    if (lifecycle.require() instanceof ClusterServer cluster) {
       return cluster;
     }
     throw ApiException.conflict(
@@ -119,7 +119,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
             + " docs/operating/cluster.md.");
   }
 
-  private static MembersView view(EscrowCluster cluster) {
+  private static MembersView view(ClusterServer cluster) {
     List<String> members = cluster.members().addresses();
     List<Replica> replicas =
         cluster.replicas().stream().map(ShardReplicas::replicas).flatMap(List::stream).toList();

@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.servers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.KeyUsage;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.ReplicaTrouble;
@@ -119,7 +119,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
     if (health.canSend()) {
       troubles.addAll(keyTroubles(node));
     }
-    if (!(node instanceof EscrowCluster cluster)) {
+    if (!(node instanceof ClusterServer cluster)) {
       return new StatusView(troubles.isEmpty(), List.copyOf(troubles), "", false, List.of(), null);
     }
     for (ReplicaTrouble trouble : cluster.replicaTroubles()) {
@@ -148,7 +148,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
     }
   }
 
-  private static List<Shard> shards(EscrowCluster cluster) {
+  private static List<Shard> shards(ClusterServer cluster) {
     List<ShardReplicas> replicas = cluster.replicas();
     return cluster.shards().stream()
         .map(shard -> shard(cluster.brokerOf(shard.shard()), shard, replicas))
@@ -187,7 +187,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
   }
 
   private StatusView drain(boolean drained) {
-    if (!(lifecycle.require() instanceof EscrowCluster cluster)) {
+    if (!(lifecycle.require() instanceof ClusterServer cluster)) {
       throw ApiException.conflict(
           "NO_OTHER_SERVER",
           "This server does not share its store, so no other server can take over",

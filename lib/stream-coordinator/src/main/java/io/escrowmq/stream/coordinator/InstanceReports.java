@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * their reports, so a restart of the broker loses nothing. All times are by one monotonic clock.
  * Thread-safe.
  */
-public final class VolatileProgress {
+public final class InstanceReports {
   /**
    * How long a topology must have no instance before instances with another topology may take over.
    */

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * take over the shards of a stopped or unresponsive server, and hand shards to a new server.
  * Thread-safe.
  */
-public final class EscrowCluster implements RunningServer {
+public final class ClusterServer implements RunningServer {
 
   private static final InetSocketAddress NO_ADDRESS = InetSocketAddress.createUnresolved("none", 0);
 
@@ -66,7 +66,7 @@ public final class EscrowCluster implements RunningServer {
   /** The name server address of each protocol, by protocol id. */
   private final Map<String, InetSocketAddress> listeners = new ConcurrentHashMap<>();
 
-  private EscrowCluster(
+  private ClusterServer(
       NodeSettings settings,
       ClusterSettings cluster,
       NodeEnvironment environment,
@@ -76,7 +76,7 @@ public final class EscrowCluster implements RunningServer {
     this.context = environment.storage();
     this.store = store;
     this.protocols =
-        ServiceLoader.load(ProtocolProvider.class, EscrowCluster.class.getClassLoader()).stream()
+        ServiceLoader.load(ProtocolProvider.class, ClusterServer.class.getClassLoader()).stream()
             .map(ServiceLoader.Provider::get)
             .toList();
     this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
@@ -100,12 +100,12 @@ public final class EscrowCluster implements RunningServer {
    * failure, closes everything and throws a {@link NodeStartException} with the reason and the
    * remedy.
    */
-  public static EscrowCluster start(NodeSettings settings, ClusterSettings cluster) {
+  public static ClusterServer start(NodeSettings settings, ClusterSettings cluster) {
     return start(settings, cluster, SpanRecorder.NONE);
   }
 
   /** Like {@link #start(NodeSettings, ClusterSettings)}, for a server that records spans. */
-  public static EscrowCluster start(
+  public static ClusterServer start(
       NodeSettings settings, ClusterSettings cluster, SpanRecorder spans) {
     NodeEnvironment environment = NodeEnvironment.ofMachine().withSpans(spans);
     StorageContext context = environment.storage();
@@ -119,7 +119,7 @@ public final class EscrowCluster implements RunningServer {
                     "escrowmq.cluster.shards=" + cluster.shards(),
                     "a store of the engine " + engine.id() + " can be used by only one server",
                     "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0."));
-    EscrowCluster server = new EscrowCluster(settings, cluster, environment, store);
+    ClusterServer server = new ClusterServer(settings, cluster, environment, store);
     boolean complete = false;
     try {
       server.listen();
