@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of a changed retention on a topic's present messages.
+ * A preview of the messages that a change of a topic's retention would delete.
  *
  * @param after the retention after the change
  * @param needsConfirmation whether the change shortens a limit, or changes compaction
  * @param messages the number of messages that would be deleted
  * @param unread the number of these messages that some group has not received yet
- * @param unreadByGroup the number for each group that has not received all of these messages
+ * @param unreadByGroup for each group, the number of these messages that it has not received
  * @param oldestRemaining the store time of the oldest message that the limits on age and size keep;
  *     absent if they keep none
  * @param estimated whether the numbers are approximate

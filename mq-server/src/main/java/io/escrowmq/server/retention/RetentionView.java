@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxAge the age at which a message is deleted, such as {@code 30d}, or {@code forever}
  * @param defaultAge whether the age is the default rather than the topic's own
  * @param maxSize the size limit on one broker; absent if there is none
- * @param compactionKey absent unless the topic is compacted, as are the next two members
+ * @param compactionKey absent unless the topic is compacted, as are the lag and the tombstone
+ *     retention
  * @param ignored the topic's retention attributes that have no effect because their values are
  *     invalid, each with the remedy
  */
