@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches the
- * missing part of the commitlog from another member. If retention has deleted that part there,
- * first replaces the store with a copy of that member's files. Runs on JRaft's thread.
+ * Brings this member's store up to date when the Raft entries that the store lacks have already
+ * been dropped from the leader's Raft log. Fetches the missing part of the commitlog from another
+ * member. If retention has deleted that part there, first replaces the store with a copy of that
+ * member's files. Runs on JRaft's thread.
  */
 record CatchUpFetcher(MemberStore store, PeerDataClient others) {
 
@@ -33,8 +34,8 @@ record CatchUpFetcher(MemberStore store, PeerDataClient others) {
 
   /**
    * Returns when the store has reached the target state, and throws if no member can supply the
-   * data. The leader, if known, is asked first for a small gap and last for a large gap, because it
-   * is the busiest member.
+   * data. The leader, if known, is asked first if the gap is small, and last if the gap is large;
+   * see {@code LARGE_GAP_BYTES}.
    */
   void catchUpTo(ReplicaCheckpoint target, @Nullable PeerId leader) throws IOException {
     List<String> reasons = new ArrayList<>();
@@ -57,7 +58,7 @@ record CatchUpFetcher(MemberStore store, PeerDataClient others) {
     ReplicaStore current = store.current();
     boolean later = current.lastCheckpoint().entry().index() >= target.entry().index();
     if (!later && current.end() >= target.end()) {
-      current.loaded(target); // the store's own checkpoint does not record this yet
+      current.loaded(target); // the log has the data, but no checkpoint records that yet
       return true;
     }
     return later;

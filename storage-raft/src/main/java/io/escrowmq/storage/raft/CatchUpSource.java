@@ -61,8 +61,8 @@ final class CatchUpSource {
   }
 
   /**
-   * Reads the log from the requested position. If the log starts later, returns an empty chunk at
-   * the log's start.
+   * Reads the log from the requested position. If retention has deleted that position, returns an
+   * empty chunk at the log's start, which tells the caller to request a full copy.
    */
   byte[] read(ReplicaStore store, MemberCall.ReadLog call) {
     long first = store.first();
@@ -120,7 +120,7 @@ final class CatchUpSource {
     }
   }
 
-  /** Deletes a copy that has not been read for a long time. Returns immediately. */
+  /** Deletes the copy in the background if it has not been read for {@code COPY_IDLE_TIMEOUT}. */
   void deleteIfIdle() {
     if (exists && isUnused()) {
       var _ = Thread.ofVirtual().name("unused-copy").start(this::deleteUnused);

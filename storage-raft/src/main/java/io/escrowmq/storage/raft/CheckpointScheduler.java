@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a member writes a checkpoint, by bytes and by time, because an entry count says
- * nothing about disk use. Used only by the member's maintenance thread.
+ * Decides when a member writes a checkpoint, from the bytes applied and the time elapsed. The
+ * number of Raft entries is not used, because it says nothing about disk use. Used only by the
+ * member's maintenance thread.
  */
 final class CheckpointScheduler {
 
@@ -28,8 +29,8 @@ final class CheckpointScheduler {
   }
 
   /**
-   * Starts a checkpoint if one is due, without waiting for it. The byte count is cumulative since
-   * the member was opened.
+   * Starts a checkpoint if one is due, without waiting for it. {@code appliedBytes} is the total
+   * size of the entries applied since the member was opened.
    */
   void writeIfDue(long appliedBytes) {
     long bytes = appliedBytes - checkpointedBytes;

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Takes a snapshot of all shards from this member's replicas in the directory {@code files}. Every
- * member replicates every shard, so it need not be the leader. Each shard's leader is first asked
- * for its commit index, and this member applies all entries up to that index.
+ * member replicates every shard, so this member need not lead any shard. Each shard's leader is
+ * first asked for its commit index, and this member applies all entries up to that index.
  */
 record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshots.OfFiles {
 

@@ -36,9 +36,9 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Waits briefly for heartbeats from other members. A server that is configured as the only member
-   * and has no data may have lost its disk, and with it the member list. It must not start an empty
-   * store alongside the existing one.
+   * If this server has no data and is configured as the only member, waits briefly for a heartbeat
+   * with a member list. The server may have lost its disk after other members were added, and must
+   * then not start an empty store alongside theirs.
    */
   void awaitOthers() {
     CountDownLatch listChanged = new CountDownLatch(1);

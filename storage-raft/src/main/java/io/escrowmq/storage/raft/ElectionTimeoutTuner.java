@@ -10,11 +10,11 @@ import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 /**
  * Adapts this member's election timeout. The timeout never drops below the configured value,
  * because the leader's lease relies on that minimum. A member whose own thread wakes up late cannot
- * distinguish a failed leader from a busy machine, so it waits longer, both for a leader and for
- * its majority. Without a leader, the next election starts soon; but the longer connected members
- * fail to elect one, the wider the random delay becomes, so that split votes do not repeat forever.
- * A member with a full or slow disk lets other members start elections first. Used only by the
- * member's maintenance thread.
+ * distinguish a failed leader from a busy machine, so it waits longer: as a follower for the
+ * leader's heartbeats, and as the leader for a majority's responses. Without a leader, the next
+ * election starts soon; but the longer connected members fail to elect one, the wider the random
+ * delay becomes, so that split votes do not repeat forever. A member with a full or slow disk lets
+ * other members start elections first. Used only by the member's maintenance thread.
  */
 final class ElectionTimeoutTuner {
 
@@ -36,8 +36,8 @@ final class ElectionTimeoutTuner {
   private static final int DELAYS = 4;
 
   /**
-   * The factor by which the recorded scheduling delays shrink in each maintenance round. A tenth is
-   * left after ten seconds.
+   * The factor by which the recorded scheduling delays shrink in each maintenance round. With the
+   * default election timeout, a tenth is left after ten seconds.
    */
   private static final double DECAY = 0.97;
 

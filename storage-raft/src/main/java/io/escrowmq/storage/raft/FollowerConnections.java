@@ -7,9 +7,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 
 /**
- * Keeps a follower connected to the other members. JRaft opens a connection when it first requests
- * a vote, but does not use it for that request. That election would fail and clients would wait for
- * the next, even during an orderly leadership transfer. Used only by the member's maintenance
+ * Keeps a follower connected to the other members. If JRaft has no connection when it requests a
+ * vote, it opens one but skips the request. That election would fail and clients would wait for the
+ * next election, even during an orderly leadership transfer. Used only by the member's maintenance
  * thread.
  */
 final class FollowerConnections {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the lag of the other members in the shards that this member leads. As with Kafka's in-sync
- * replicas, a follower whose log has reached the end that the leader's log had at the previous
- * heartbeat counts as caught up as of that heartbeat. Thread-safe.
+ * replicas, a follower counts as caught up as of its previous heartbeat once it reaches the log end
+ * that the leader had at that heartbeat. Thread-safe.
  */
 final class FollowerLagTracker {
 
@@ -127,8 +127,8 @@ final class FollowerLagTracker {
     boolean heard = last.end() != UNKNOWN;
     boolean connected = heard && now - last.lastHeartbeatNanos() < DISCONNECTED_AFTER.toNanos();
     long leaderEnd = connected ? last.leaderEnd() : group.end();
-    // A standby's lag is unknown until it has some of the log. Unlike other members, a standby
-    // never gets a vote, which would show that its replication has started.
+    // Report a standby's lag as unknown until the standby has some of the log. For other members,
+    // gaining a vote shows that replication has started, but a standby never gets a vote.
     boolean begun = last.end() > 0 || leaderEnd == 0 || !members.isStandby(member);
     long bytes = heard && begun ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
     long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.caughtUpNanos()).toMillis();

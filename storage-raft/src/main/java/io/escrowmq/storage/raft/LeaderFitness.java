@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * How well a member can lead a shard, as reported to the other members: the reason why it rejects
- * messages, if any; whether it has been accepting messages for a while; and its typical sync time,
- * or 0 if unknown.
+ * messages, if any; whether it has rejected none in the last five minutes ({@code steady}); and its
+ * typical sync time, or 0 if unknown.
  */
 record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
 
@@ -42,8 +42,8 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
   }
 
   /**
-   * Whether this member rejects messages while the other accepts them, or syncs much more slowly
-   * than the other.
+   * Whether {@code other} accepts messages, while this member either rejects them or has slow syncs
+   * that take over four times as long as those of {@code other}.
    */
   boolean isWorseThan(LeaderFitness other) {
     return other.acceptsMessages()
@@ -53,13 +53,17 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
 
   /**
    * Whether the leadership can return from the other member to this member without moving again
-   * soon: this member has accepted messages for a while, and its syncs are not much slower.
+   * soon: this member has accepted messages for five minutes, and its syncs are not slow, or take
+   * at most twice as long as those of {@code other}.
    */
   boolean isSteadilyAsGoodAs(LeaderFitness other) {
     return acceptsMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
   }
 
-  /** Returns a rank; lower is better. */
+  /**
+   * Returns 0 if the member steadily accepts messages, 1 if it accepts them but recently did not,
+   * and 2 if it rejects them.
+   */
   int rank() {
     return acceptsMessages() ? steady ? 0 : 1 : 2;
   }

@@ -89,7 +89,7 @@ final class LeaderProposer implements LogConsensus {
     } catch (IllegalStateException e) {
       refuse(proposal, "the member is being closed");
     }
-    if (ended) { // the proposal may have been added too late for end()
+    if (ended) { // end() may have run before the proposal was added to pending
       failWithUnknownOutcome(proposal, "the leadership ended");
     }
     return proposal.stage();
@@ -106,8 +106,9 @@ final class LeaderProposer implements LogConsensus {
   }
 
   /**
-   * Whether the lease is current, after waiting briefly for the majority if its last response is
-   * too old. A leader without a majority steps down after an election timeout.
+   * Waits up to the timeout for a majority to confirm this leadership, unless a recent confirmation
+   * is still valid. Returns whether the leadership is confirmed. A leader without a majority steps
+   * down after an election timeout.
    */
   boolean awaitCurrent(Duration timeout) {
     long startNanos = clock.nanos();

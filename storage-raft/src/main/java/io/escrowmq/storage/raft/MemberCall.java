@@ -19,15 +19,16 @@ sealed interface MemberCall {
   record GetHistory(int shard) implements MemberCall {}
 
   /**
-   * Asks the leader to admit a caller that is new or has lost its data. With {@code empty}, the
-   * caller has no data yet, and the leader first removes it from the voters. Without {@code empty},
-   * the caller is ready to replicate, and the leader adds it as a voter.
+   * Asks the leader to admit a caller that is new or has lost its data. If {@code empty} is true,
+   * the caller has no data yet, and the leader first removes it from the voters. Otherwise the
+   * caller is ready to replicate, and the leader adds it as a voter.
    */
   record Join(int shard, String peer, boolean empty) implements MemberCall {}
 
   /**
    * Requests log frames. The response is a log chunk, which is empty and positioned at the log's
-   * start if the log starts later. {@code format} is the newest format that the caller reads.
+   * start if retention has deleted the position {@code from}. {@code format} is the newest format
+   * that the caller reads.
    */
   record ReadLog(int shard, long from, int bytes, int format) implements MemberCall {}
 
@@ -42,8 +43,8 @@ sealed interface MemberCall {
   record EndCopy(int shard, long copy) implements MemberCall {}
 
   /**
-   * Requests the rows after a key, which is empty to start at the first row. The response is a
-   * {@link RowPage}.
+   * Requests a table's rows with the key prefix, starting after the key {@code after}, or at the
+   * first row if that key is empty. The response is a {@link RowPage}.
    */
   record ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit)
       implements MemberCall {}

@@ -157,7 +157,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   /**
-   * Returns true unless this member and the members that it has just heard from form a majority.
+   * Returns true unless this member and the members heard from within {@code HEARTBEAT_TIMEOUT}
+   * form a majority.
    */
   @Override
   public boolean isCutOff() {
@@ -258,8 +259,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   private void advanceFormat() {
     if (list.format().own().written() < ClusterFormat.NEWEST) {
       ReplicaReport report = ReplicaReport.of(list, states());
-      // Only a listed server raises the format, because any other server's member list may be
-      // incomplete.
+      // Raise the format only if this server is on the member list. Otherwise its copy of the list
+      // may lack members that cannot read the new format.
       if (list.replicatesTo(transport.self())
           && list.format().advance(report.membersExcept(transport.self()), report.formats())) {
         sendNow();

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The members that replicate the store, in the order in which they are preferred leaders of shards.
  * The configured list applies until a change is committed in shard 0's log. Heartbeats also carry
- * the newest list, for members that lack that log entry. They also tell which member is the witness
- * (a voter without a store), because that is configured only on the witness itself. The list and
- * the witness are persisted in files. Thread-safe.
+ * the newest list, for members that lack that log entry. Heartbeats also tell which member is the
+ * witness (a voter without a store), because that is configured only on the witness itself. The
+ * list and the witness are persisted in files. Thread-safe.
  */
 final class MemberList {
 
@@ -199,7 +199,7 @@ final class MemberList {
 
   /**
    * Records whether a member reports itself as a witness. A second witness is ignored while the
-   * first is a member; it detects the conflict itself and stays outside the group.
+   * first is a member; the second witness detects the conflict itself and stays outside the group.
    */
   void recordWitnessFlag(String member, boolean isWitness) {
     boolean changed = isWitness ? witness().isEmpty() : member.equals(witness);

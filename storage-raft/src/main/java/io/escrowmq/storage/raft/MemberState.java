@@ -98,7 +98,7 @@ record MemberState(
 
   /**
    * A leader's view of another member. {@code behindBytes} is -1 if that member has not reported to
-   * this leader. {@code behindMs} is how long it has been lagging or unreachable.
+   * this leader. {@code behindMs} is how long the member has been lagging or unreachable.
    */
   record Follower(
       String member, boolean votes, boolean connected, long behindBytes, long behindMs) {}

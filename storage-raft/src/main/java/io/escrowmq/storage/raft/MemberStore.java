@@ -92,8 +92,8 @@ final class MemberStore implements AutoCloseable {
   }
 
   /**
-   * Returns the folder for the copies that this member makes for other members, in the store's file
-   * system.
+   * Returns the folder in which this member prepares a copy of its store for another member. The
+   * folder is next to the store, so that hard links work.
    */
   static Path outgoing(GroupSettings settings) {
     return siblingPath(settings, ".copy");
@@ -193,8 +193,8 @@ final class MemberStore implements AutoCloseable {
   }
 
   /**
-   * Replaces this store with other files and opens them. The store is unchanged if the writer
-   * fails.
+   * Replaces the store's files with those that {@code writer} produces, and opens the new store.
+   * The store is unchanged if the writer fails.
    */
   void replace(StoreFileWriter writer) throws IOException {
     Path incoming = incoming(settings);

@@ -188,9 +188,9 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /**
-   * Creates the listener. A member with a loopback address listens only on that address. However,
-   * many machines map their own name to a loopback address in {@code /etc/hosts}, so with
-   * certificates such a name listens on all interfaces.
+   * Creates the listener. A member with a loopback address listens only on that address. The
+   * exception is a member with certificates whose host name merely resolves to a loopback address,
+   * as {@code /etc/hosts} on many machines arranges: that member listens on all interfaces.
    */
   private com.alipay.remoting.rpc.RpcServer listener() {
     return RaftOptions.isLoopback(self)

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation
- * happens before anything changes; the voter sets follow the list afterwards. Thread-safe.
+ * happens before anything changes; each shard's leader then adjusts its Raft voters to the new
+ * list. Thread-safe.
  */
 final class MembershipManager implements StoreMembers {
 
@@ -239,7 +240,7 @@ final class MembershipManager implements StoreMembers {
 
   /**
    * Allows only one change at a time: every listed member must be a voter in every shard, and no
-   * other server may be. Only {@code except} may be in transition.
+   * other server may be. The member with the address {@code except} is exempt from this check.
    */
   private void requireNoPendingChange(String except) {
     List<String> members = addresses();
@@ -359,8 +360,8 @@ final class MembershipManager implements StoreMembers {
     }
 
     /**
-     * Sends {@code own} to the new server and returns its state. Rejects a server that cannot
-     * become a member.
+     * Sends this member's state {@code own} to the new server, and returns that server's state.
+     * Throws if the server cannot become a member.
      */
     MemberState check(Endpoint added, MemberList.VersionedList members, MemberState own) {
       if (RaftOptions.isLoopback(added)

@@ -60,9 +60,9 @@ record PeerDataClient(
   }
 
   /**
-   * Adapts the size of each request to the amount that recently arrived in one second. Parts of a
-   * fixed size would always time out on a slow link or a busy machine, and abandoned parts delay
-   * later ones.
+   * Sizes each part of a transfer so that it takes about one second at the previous part's rate.
+   * Parts of a fixed size would always time out on a slow link or a busy machine, and abandoned
+   * parts delay later ones.
    */
   static final class PartSize {
     private static final int MIN_BYTES = 64 << 10;

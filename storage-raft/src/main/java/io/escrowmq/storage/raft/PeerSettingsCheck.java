@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Detects another server that claims this member's address, in which case both would vote as this
- * member, or that has different values for settings that must be equal on all servers.
+ * Detects two misconfigurations: another server claims this member's address, so that both would
+ * vote as this member; or another server has a different shard count or member list.
  */
 record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<MemberState> own) {
 

@@ -90,8 +90,9 @@ final class RaftCluster implements SharedStore {
   }
 
   /**
-   * Opens the port and the members; leaders are elected afterwards. Throws if an option is invalid,
-   * the port is in use, or other members contradict these settings.
+   * Opens the port and starts this server's member of each shard's group, without waiting for
+   * elections. Throws if an option is invalid, the port is in use, or other members contradict
+   * these settings.
    */
   static RaftCluster open(StorageSettings settings, StorageContext context, int shards) {
     if (Files.exists(directory(settings, shards))) {

@@ -64,8 +64,8 @@ final class RaftNodeLifecycle {
 
   /**
    * Starts the node from the contents of its directory. Blocks. If the directory is empty, the
-   * group consists of the initial voters. That configuration is empty for a member that joins an
-   * existing group. A node that fails to start is shut down.
+   * group consists of {@code initialVoters}, which is empty for a member that joins an existing
+   * group. A node that fails to start is shut down.
    */
   static void start(
       Node node,
@@ -88,8 +88,8 @@ final class RaftNodeLifecycle {
   }
 
   /**
-   * Shuts the node down. Blocks. JRaft can wait indefinitely, so a node that hangs is abandoned
-   * with its files closed, which allows the member to be reopened.
+   * Shuts the node down. Blocks. JRaft's shutdown can hang, so after a timeout the node is
+   * abandoned and its files are closed, which allows the member to be reopened.
    */
   static void shutDown(Node node) {
     shutDown(node, SHUTDOWN_TIMEOUT);

@@ -178,8 +178,9 @@ record RaftOptions(
   }
 
   /**
-   * Returns the default amount of log between checkpoints. It scales with the store's size limit,
-   * because the Raft log keeps twice that amount on disk in addition to the store.
+   * Returns the default amount of log between checkpoints. The default shrinks with the store's
+   * size limit, because the Raft log keeps two checkpoint intervals of data on disk in addition to
+   * the store.
    */
   private static long defaultCheckpointBytes(RetentionPolicy retention) {
     return Math.clamp(

@@ -20,8 +20,9 @@ import java.nio.file.Path;
 record ReceivedLog(Path directory) {
 
   /**
-   * Whether the newest valid chunk extends beyond the given log position. If so, the member stopped
-   * before applying that chunk, which may have been acknowledged.
+   * Whether the newest valid chunk in the Raft log extends beyond {@code end}, the end of the
+   * member's commitlog. If so, the member stopped before applying that chunk, which may have been
+   * acknowledged.
    */
   boolean goesBeyond(long end) {
     LogStorage log =

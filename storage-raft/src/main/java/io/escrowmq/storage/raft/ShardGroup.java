@@ -84,9 +84,7 @@ final class ShardGroup implements AutoCloseable {
     return settings;
   }
 
-  /**
-   * Returns the open member with its store, or empty while it is being opened and for a witness.
-   */
+  /** Returns this server's member of the group; empty if the member is not open or is a witness. */
   Optional<ShardMember> member() {
     return phase.open() instanceof ShardMember open ? Optional.of(open) : Optional.empty();
   }
@@ -131,7 +129,10 @@ final class ShardGroup implements AutoCloseable {
         .ifPresent(open -> open.transferLeadership(to.orElse(PeerId.ANY_PEER)));
   }
 
-  /** Returns false while this member has no vote, because it has no data or recently had none. */
+  /**
+   * Returns false while this member has not been admitted to the group, is still joining, or has
+   * been removed.
+   */
   boolean isVoter() {
     return admission.hasMemberFile() && !admission.isJoining() && exclusion().isEmpty();
   }

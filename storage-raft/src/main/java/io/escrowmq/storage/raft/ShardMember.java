@@ -96,7 +96,10 @@ final class ShardMember implements OpenMember {
     return store.current();
   }
 
-  /** Returns the proposer if this member leads. The leadership may not be confirmed yet. */
+  /**
+   * Returns the proposer if this member leads, or null. A majority may not have confirmed the
+   * leadership yet.
+   */
   @Nullable LeaderProposer proposer() {
     return machine.proposer();
   }
@@ -211,7 +214,10 @@ final class ShardMember implements OpenMember {
         : 0;
   }
 
-  /** Transfers the leadership. If no member can take it, this member starts a new epoch. */
+  /**
+   * Transfers the leadership. If JRaft refuses the transfer, this member steps down and forces an
+   * election.
+   */
   void transferLeadership(PeerId to) {
     LeaderProposer leading = machine.proposer();
     if (leading != null) {

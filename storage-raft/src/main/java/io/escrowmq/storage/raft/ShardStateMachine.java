@@ -180,7 +180,8 @@ final class ShardStateMachine extends MemberStateMachine {
 
   /**
    * Saves a snapshot. The store itself is the snapshot, so only its durable checkpoint is recorded.
-   * The checkpoint takes seconds, and entries are applied in the meantime.
+   * The checkpoint takes seconds, so it runs on its own thread while entries continue to be
+   * applied.
    */
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 
 /**
  * JRaft's snapshot of a shard. The store itself is the snapshot, so the file only records the
- * store's durable checkpoint. A second file holds the member list, because JRaft drops the entries
- * that contain it. The format is big-endian: magic "EMQS" (4), version (4), store id, epoch, index,
- * end, first position (8 each), CRC-32C of all preceding bytes (4).
+ * store's durable checkpoint. A second file holds the member list, because after a snapshot JRaft
+ * drops the log entries that contain the list. The format is big-endian: magic "EMQS" (4), version
+ * (4), store id, epoch, index, end, first position (8 each), CRC-32C of all preceding bytes (4).
  */
 final class SnapshotFile {
 

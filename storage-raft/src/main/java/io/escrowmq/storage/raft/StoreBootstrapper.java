@@ -37,8 +37,8 @@ record StoreBootstrapper(PeerDataClient others) {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The Raft log starts after this index, which never had an entry, so that every other member
-   * needs the snapshot and receives the store.
+   * The last index that the initial snapshot covers. No Raft log has an entry with this index, so
+   * every other member must install the snapshot, and thereby fetches the store.
    */
   private static final long FIRST_INDEX = 1;
 
@@ -102,8 +102,8 @@ record StoreBootstrapper(PeerDataClient others) {
   }
 
   /**
-   * Makes the Raft log start after the store's contents. Can be repeated until the member has been
-   * admitted.
+   * Checkpoints the existing store and writes that checkpoint as the first Raft snapshot. Can be
+   * repeated until the member has been admitted.
    */
   void bootstrap(StorageContext context) throws IOException {
     GroupSettings settings = others.settings();
@@ -138,8 +138,8 @@ record StoreBootstrapper(PeerDataClient others) {
   }
 
   /**
-   * Writes a snapshot with this member as the only voter, so that the other members cannot decide
-   * anything before they have the store.
+   * Writes a snapshot with this member as the only voter, so that the other members cannot elect a
+   * leader or commit entries before they have the store.
    */
   private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
     MemberOptions options = others.transport().nodeOptions();

@@ -29,7 +29,7 @@ final class SuccessorSelector {
    */
   private static final Duration SLOW_DISK_PERIOD = Duration.ofMinutes(1);
 
-  /** The maximum lag of a successor in bytes, which it can fetch quickly. */
+  /** The maximum lag of a successor in bytes; small enough for the successor to fetch quickly. */
   private static final long MAX_LAG_BYTES = 16 << 20;
 
   /**
@@ -62,7 +62,8 @@ final class SuccessorSelector {
 
   /**
    * Whether another member should lead a shard instead of this member, and can do so immediately.
-   * Any member qualifies if this member is about to stop or has been removed.
+   * If this member is about to stop ({@code leaving}) or has been removed, any caught-up voter with
+   * a store qualifies.
    */
   boolean isWantedElsewhere(ShardGroup group, boolean leaving) {
     if (group.leadership().isEmpty()) {
@@ -125,8 +126,8 @@ final class SuccessorSelector {
   }
 
   /**
-   * Returns the preferred leader, or else the first member that can lead immediately. Members that
-   * reject messages come last.
+   * Returns the fittest other member that can lead immediately; among equally fit members, the
+   * shard's preferred leader. Members that reject messages come last.
    */
   Optional<PeerId> next(ShardGroup group) {
     return candidates(group, Duration.ZERO).findFirst().map(Candidate::member);

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether this member may vote. An empty member may have lost its disk, together with
  * entries that it acknowledged and votes that it cast, so it must not vote as if it were new. A
- * group is therefore bootstrapped only if all members report that they have no data. Otherwise the
- * leader removes the empty member, and adds it again once it has the log.
+ * group is therefore bootstrapped only if all members report that they have no data. If the group
+ * already exists, the leader removes the empty member from the voters, and adds the member again
+ * once it has caught up.
  */
 final class VoterAdmission {
 
@@ -38,8 +39,8 @@ final class VoterAdmission {
   private long lastRequestNanos;
 
   /**
-   * The version of the member list when this member began to join. If a list up to this version
-   * lacks this member, that does not mean that the member was removed.
+   * The version of the member list when this member began to join. Only absence from a newer list
+   * means that this member was removed.
    */
   private long admittedVersion;
 
@@ -116,7 +117,10 @@ final class VoterAdmission {
     return Optional.of(joining ? new Configuration() : settings.configuration());
   }
 
-  /** Checks the witness setting. A member with a store always passes. */
+  /**
+   * Throws if this member is configured as a witness but has a store, or if another member is
+   * already the witness.
+   */
   private void checkWitness() {
     if (!settings.isWitness()) {
       return;
@@ -141,7 +145,7 @@ final class VoterAdmission {
         });
   }
 
-  /** Records a reason for waiting other than the other members' responses. */
+  /** Sets the diagnostic text that {@code waitsFor()} returns, for a wait outside this class. */
   void waitFor(String reason) {
     waitsFor = reason;
   }
@@ -256,7 +260,10 @@ final class VoterAdmission {
     return histories;
   }
 
-  /** A standby, or any other server that is not a listed voter, never bootstraps a group. */
+  /**
+   * Whether this member must join instead of bootstrapping: the group has entries from before this
+   * member was ready, or this server is not a listed voter, as with a standby.
+   */
   private boolean mustJoin(boolean othersHaveEntries) {
     return (othersHaveEntries && !ready) || !settings.list().includes(transport.self());
   }

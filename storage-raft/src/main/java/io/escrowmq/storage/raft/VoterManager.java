@@ -90,8 +90,8 @@ final class VoterManager {
   }
 
   /**
-   * Removes a member that has lost its data, or starts adding a member. Throws if that is not
-   * possible now.
+   * Handles a join request: removes the caller's vote if the caller has lost its data, and
+   * otherwise starts adding the caller. Throws if that is not possible now.
    */
   JoinResponse admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
@@ -143,7 +143,8 @@ final class VoterManager {
 
   /**
    * Throws while any configuration change is uncommitted, including that of an earlier leader.
-   * JRaft does not expose that state, but rejects even an empty change during it.
+   * JRaft does not expose that state, so this method probes with a change that has no effect, which
+   * JRaft rejects while another is pending.
    */
   private void requireRemovalCommitted(PeerId former) throws IOException {
     await(done -> node.removeLearners(List.of(former), done));
@@ -199,7 +200,7 @@ final class VoterManager {
     try {
       change.accept(status -> changed(description, status.isOk() ? "" : status.getErrorMsg()));
     } catch (IllegalArgumentException e) {
-      changed(description, String.valueOf(e.getMessage())); // the change has just been made
+      changed(description, String.valueOf(e.getMessage())); // already in effect
     }
   }
 

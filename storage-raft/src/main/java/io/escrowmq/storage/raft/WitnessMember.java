@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * A witness: a voting member that keeps only the Raft log and has no store. With a witness, a group
  * of two servers with stores still has a majority when one of them is lost. Acknowledged data may
  * exist only in the witness's log and in one store, so the witness retains any log that a store
- * lacks, and it can win an election. As leader, it brings a store up to date and transfers the
- * leadership.
+ * lacks, and can win an election. As the leader, the witness only brings a member with a store up
+ * to date, and transfers the leadership to that member.
  */
 final class WitnessMember implements OpenMember {
 
@@ -48,7 +48,10 @@ final class WitnessMember implements OpenMember {
   private volatile boolean snapshotting;
   private long snapshotNanos;
 
-  /** The last time at which every store had reached the start of this witness's log. */
+  /**
+   * When this witness last saw no gap: the log of every member with a store reached the start of
+   * the witness's log.
+   */
   private long lastCompleteNanos;
 
   private WitnessMember(

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 
 /**
  * The JRaft state machine of a witness, called sequentially on its own thread. JRaft keeps the log;
- * for each committed chunk this class records only the log end, by the same rule as a store. With
- * each snapshot, JRaft drops the log up to the previous snapshot.
+ * for each committed chunk this class records only the log end, and skips the same chunks as {@code
+ * ReplicaStore.apply}. With each snapshot, JRaft drops the log up to the previous snapshot.
  */
 final class WitnessStateMachine extends MemberStateMachine {
 

@@ -182,7 +182,10 @@ final class BucketRetention {
     return database.buckets().stream().mapToLong(bucket -> bucket.stats().bytes()).sum();
   }
 
-  /** Drops the oldest bucket. Returns false if the bucket has a message that must stay. */
+  /**
+   * Drops the oldest bucket. Returns false, without dropping, if the bucket has meanwhile received
+   * unexpired messages, or has a message that the registered {@code QueueReaders} still need.
+   */
   private boolean drop(MessageBucket bucket, long oldMs) {
     if (!committer.call(() -> begin(bucket, oldMs))) {
       return false;
@@ -220,7 +223,10 @@ final class BucketRetention {
     return true;
   }
 
-  /** Raises the minimum offsets of some queues past the bucket, and returns where to continue. */
+  /**
+   * Raises the minimum offsets of up to {@code QUEUES_PER_STEP} queues past the bucket. Returns the
+   * key at which to continue, or empty after the last queue.
+   */
   private Optional<Bytes> trimQueues(MessageBucket bucket, byte[] from) throws RocksDBException {
     List<BucketQueue> bucketQueues = members(bucket, from);
     for (BucketQueue bucketQueue : bucketQueues) {

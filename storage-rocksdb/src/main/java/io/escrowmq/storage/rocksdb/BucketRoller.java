@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Selects the bucket for new messages, and rolls to a new one when it is full or old. Confined to
- * the committer.
+ * Selects the bucket for new messages, and starts a new bucket when the current one reaches its
+ * size or age limit. Confined to the committer.
  */
 final class BucketRoller {
 

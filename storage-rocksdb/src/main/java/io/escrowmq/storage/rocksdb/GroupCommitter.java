@@ -115,7 +115,10 @@ final class GroupCommitter implements AutoCloseable {
     }
   }
 
-  /** Writes the changes of a task. Only inside {@link #call}. */
+  /**
+   * Writes the changes that a maintenance task has collected. May be called only from an action
+   * passed to {@link #call}.
+   */
   void commitTask(boolean sync) throws RocksDBException {
     var _ = mutationApplier.commit(sync);
   }
@@ -212,7 +215,10 @@ final class GroupCommitter implements AutoCloseable {
     return true;
   }
 
-  /** Makes the store read-only, because the in-memory state is ahead of the database. */
+  /**
+   * Makes the store read-only, because the in-memory state already includes the changes of the
+   * failed write.
+   */
   private StorageException fail(Throwable e) {
     StorageException failure =
         e instanceof StorageException.Corrupt corrupt ? corrupt : RocksDbFailures.writing(e);

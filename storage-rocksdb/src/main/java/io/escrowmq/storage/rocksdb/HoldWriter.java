@@ -239,7 +239,7 @@ final class HoldWriter {
     out.delete(database.number(StoreFamily.DECIDED_AT), RowKeys.decidedAt(decidedAtMs, id));
   }
 
-  /** Writes the row and its index entries. */
+  /** Writes a hold's row, and its entries in the indexes by kind and by wake-up time. */
   private void put(RocksDbHoldRow row, @Nullable Message message) {
     HoldEntry entry = row.entry();
     HoldId id = entry.id();
@@ -252,7 +252,7 @@ final class HoldWriter {
     count(entry, 1);
   }
 
-  /** Removes the index entries of the row, but not the row itself. */
+  /** Removes a hold from the indexes by kind and by wake-up time, but keeps its row. */
   private void remove(HoldEntry entry) {
     HoldId id = entry.id();
     deletions.incrementAndGet();

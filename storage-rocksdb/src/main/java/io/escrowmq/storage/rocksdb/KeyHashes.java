@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Computes the 64-bit hashes under which a message is indexed. Hits are verified against the
- * message. Stateless.
+ * Computes the 64-bit hashes under which a message is indexed. Hashes can collide, so a search
+ * compares each message found with the query. Stateless.
  */
 final class KeyHashes {
 

@@ -19,8 +19,9 @@ import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
 /**
- * Decides each batch against the database and the earlier batches of the same group, and collects
- * the changes until {@link #commit} writes the group atomically. Confined to the committer.
+ * Determines the outcome of each batch from the database and the earlier batches of the same group,
+ * and collects the changes until {@link #commit} writes the group atomically. Confined to the
+ * committer.
  */
 final class MutationApplier implements Preconditions.Known {
 
@@ -67,8 +68,8 @@ final class MutationApplier implements Preconditions.Known {
   }
 
   /**
-   * Decides a batch: first all preconditions, against the state before the batch, and then the
-   * changes in order.
+   * Checks all of a batch's preconditions against the state before the batch, and then adds its
+   * changes to the group in order.
    *
    * @throws StorageException.Fenced if a lease was lost
    * @throws StorageException.TooLarge if the batch releases too many bytes at once

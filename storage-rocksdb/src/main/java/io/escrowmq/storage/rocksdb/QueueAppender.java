@@ -84,7 +84,10 @@ final class QueueAppender {
     return Outcome.APPLIED;
   }
 
-  /** Raises a queue's minimum, at most to its maximum; never lowers it. */
+  /**
+   * Raises a queue's minimum offset to {@code newMin}, but not above the queue's maximum offset;
+   * never lowers the minimum.
+   */
   void trim(QueueId id, long newMin) {
     Entry entry = entry(id);
     QueueHead head = entry.head;

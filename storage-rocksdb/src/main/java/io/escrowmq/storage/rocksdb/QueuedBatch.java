@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A queued batch, with its own copies of the messages.
  *
- * @param hashes for each mutation the index hashes of its message; empty if it appends none
+ * @param hashes for each mutation, the key index hashes of its message; an empty array if the
+ *     mutation appends no message
  * @param needsValidation whether the batch has a precondition or a release, which can make the
  *     store reject the batch
  * @param bytes the memory that the batch uses in the queue

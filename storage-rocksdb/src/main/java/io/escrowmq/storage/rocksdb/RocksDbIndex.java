@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks up messages by key, bucket by bucket, newest first. Every candidate is verified against the
- * message itself. Thread-safe.
+ * Looks up messages by key, bucket by bucket, newest first. The index stores only hashes of keys,
+ * so each message found is read and compared with the query. Thread-safe.
  */
 record RocksDbIndex(RocksDbDatabase database, RocksDbLog log) implements MessageIndex {
   @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads visible messages. Reads a queue's offset bounds first, and then its messages. If retention
  * deletes a message in between, reads the bounds again and retries. Reads call into RocksDB, which
- * blocks the platform thread on a cold file.
+ * blocks the platform thread while uncached data is read from disk.
  */
 record RocksDbLog(RocksDbDatabase database, QueueReader queues, AppendListeners listeners)
     implements MessageLog {
@@ -135,8 +135,8 @@ record RocksDbLog(RocksDbDatabase database, QueueReader queues, AppendListeners 
   }
 
   /**
-   * Returns the first offset stored at or after the time; -1 if the queue changed during the
-   * search.
+   * Returns the first offset stored at or after the time; -1 if retention deleted a message that
+   * the search needed.
    */
   private long search(QueueHead head, long timeMs) {
     long low = head.min();

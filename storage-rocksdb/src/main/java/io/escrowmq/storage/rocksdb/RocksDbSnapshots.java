@@ -36,8 +36,8 @@ record RocksDbSnapshots(RocksDbDatabase database, RocksDbDiskPressure pressure)
     try {
       boolean _ =
           database.withBucketLock(rocks -> {
-            // No bucket may be created or dropped meanwhile, because the write-ahead log does not
-            // record that.
+            // Hold the bucket lock: the write-ahead log does not record creating or dropping
+            // buckets.
             try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
               checkpoint.createCheckpoint(files.toString());
               return true;

@@ -25,7 +25,10 @@ final class RocksDbStorage extends AssembledStorage {
     return open(settings, context, UnaryOperator.identity());
   }
 
-  /** Opens a store with a decorator around the sink of its groups, for tests. */
+  /**
+   * Opens a store whose writes to RocksDB pass through {@code sinkDecorator}, so that tests can
+   * intercept them.
+   */
   static RocksDbStorage open(
       StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> sinkDecorator) {
     requireLocal("rocksdb", settings.durability());

@@ -7,7 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * must never change.
  */
 enum StoreFamily {
-  /** Counters of the whole store, one row per bucket, one row per hold count. */
+  /**
+   * The store's counters, the statistics of each bucket, and the number of holds by kind and topic.
+   */
   STORE("default", false),
   /** Queue heads by queue name. */
   QUEUES("queues", true),

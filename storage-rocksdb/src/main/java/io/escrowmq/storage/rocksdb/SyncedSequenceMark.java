@@ -10,11 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * A file beside the database with a lower bound of the durable data: the sequence number of the
- * last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage
- * and cannot distinguish a torn tail from lost data; this number lets the engine distinguish them.
- * The file is written after the sync and is never synced itself, so its value may be stale but is
- * never too high. Confined to one thread.
+ * A 16-byte file beside the database, with the RocksDB sequence number of the last synced group and
+ * a checksum of that number. RocksDB stops replaying its log at the first damage and cannot
+ * distinguish a torn tail from lost data; this number lets the engine distinguish them. The file is
+ * written after the sync and is never synced itself, so its value may be stale but is never too
+ * high. Confined to one thread.
  */
 final class SyncedSequenceMark implements AutoCloseable {
 

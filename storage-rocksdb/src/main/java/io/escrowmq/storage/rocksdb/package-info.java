@@ -4,7 +4,7 @@
  * <p>Start at {@link io.escrowmq.storage.rocksdb.RocksDbRuntime}, which assembles the components. A
  * write passes through {@link io.escrowmq.storage.rocksdb.RocksDbBatchSubmitter}, which checks and
  * copies it on the caller's thread, to the single thread of {@link
- * io.escrowmq.storage.rocksdb.GroupCommitter}. That thread decides batches in order with {@link
+ * io.escrowmq.storage.rocksdb.GroupCommitter}. That thread evaluates batches in order with {@link
  * io.escrowmq.storage.rocksdb.MutationApplier}, collects their changes in a {@link
  * io.escrowmq.rocksdb.files.BatchBuffer}, and passes RocksDB one serialized batch per group, synced
  * as the durability requires. Readers access only the database ({@link

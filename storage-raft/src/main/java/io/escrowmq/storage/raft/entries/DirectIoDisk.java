@@ -9,9 +9,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * The real file system, on which whole blocks from aligned memory are written past the page cache
- * ({@code O_DIRECT}). All other writes, and all reads, use the page cache; a direct write removes
- * its blocks from the cache. A direct write is not durable before the file is synced.
+ * A {@code Disk} that bypasses the page cache ({@code O_DIRECT}) for writes of whole blocks from
+ * aligned memory. All other writes, and all reads, use the page cache; a direct write removes its
+ * blocks from the cache. A direct write is not durable before the file is synced.
  */
 public final class DirectIoDisk implements Disk {
 

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Entries that are written to a file together and synced once. Every write consists of whole blocks
  * in aligned memory, with zeros after the last entry. Direct I/O requires whole blocks. Without
- * direct I/O, they spare the kernel from reading a block of a reused file before a partial
+ * direct I/O, whole blocks spare the kernel from reading a block of a reused file before a partial
  * overwrite.
  */
 final class EntryBatch {
 
   private static final int BLOCK_BYTES = DirectIoDisk.BLOCK_BYTES;
 
-  /** Holds a full log chunk, which is somewhat larger than 1 MiB. */
+  /** The buffer size: enough for a full log chunk, which is somewhat larger than 1 MiB. */
   private static final int BUFFER_BYTES = 1280 * 1024;
 
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];

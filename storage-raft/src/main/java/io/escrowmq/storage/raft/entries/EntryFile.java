@@ -114,7 +114,10 @@ final class EntryFile implements Closeable {
     file.force();
   }
 
-  /** Records that the log's entries before this index are no longer needed. Durable on return. */
+  /**
+   * Records in the file's header that the log's entries before this index are no longer needed, and
+   * syncs.
+   */
   void keep(long index) throws IOException {
     header =
         new FileHeader(

@@ -55,7 +55,7 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log, or creates it starting at index 1. A file exceeds the given size only if it
+   * Opens the log, or creates it starting at index 1. A file exceeds {@code fileBytes} only if it
    * holds a single larger entry.
    */
   public static EntryLog open(Disk disk, Path directory, long fileBytes) throws IOException {
@@ -279,7 +279,10 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Replaces the files from the given list position on with the new file. */
+  /**
+   * Replaces the elements of {@code files} from index {@code at} on with {@code file}; the replaced
+   * files become spares.
+   */
   private void replaceFrom(int at, EntryFile file) {
     lock.writeLock().lock();
     try {

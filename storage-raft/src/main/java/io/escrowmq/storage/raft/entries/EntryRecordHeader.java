@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * {@code openCount} counts how often the file had been opened, so leftovers of an interrupted write
- * have a lower value than later records. Marked entries are collected when the log is opened.
+ * have a lower value than later records. The mark identifies Raft configuration entries, whose
+ * indexes are collected when the log is opened.
  */
 record EntryRecordHeader(
     int length, long index, long synced, int openCount, boolean marked, int bodyCrc) {

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * Negotiates the format version of the replicated log during a rolling upgrade, for all shards. The
  * version is raised in two steps, and never lowered. When all members report that they can read a
  * format, each member <em>requires</em> it, and refuses members that cannot read it. When all
- * members report that they require the format, leaders <em>write</em> it. So every later leader
- * refuses an earlier version before the first frame of the format exists. A step takes effect only
- * after it has been stored. Thread-safe.
+ * members report that they require the format, leaders <em>write</em> it. So before the first frame
+ * in the new format is written, every possible leader already refuses servers that are too old to
+ * read that frame. A step takes effect only after it has been stored. Thread-safe.
  */
 public final class ClusterFormat {
 
@@ -57,7 +57,9 @@ public final class ClusterFormat {
     this.own = new FormatReport(NEWEST, required, written);
   }
 
-  /** Returns the format of members that are known to run this version. It is not stored. */
+  /**
+   * Returns an instance that requires and writes the newest format from the start, and has no file.
+   */
   public static ClusterFormat newest() {
     return new ClusterFormat(Optional.empty(), NEWEST, NEWEST);
   }
@@ -105,7 +107,10 @@ public final class ClusterFormat {
     return own.written() >= RECORD_BATCHES;
   }
 
-  /** Whether the member at this address last reported a version that is refused. Does not block. */
+  /**
+   * Whether the member at this address last reported that it cannot read the required format. Does
+   * not block.
+   */
   public boolean isRefused(String member) {
     return refused.contains(member);
   }

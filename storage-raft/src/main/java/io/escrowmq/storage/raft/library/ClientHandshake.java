@@ -87,7 +87,9 @@ final class ClientHandshake extends ByteToMessageDecoder {
             context.voidPromise());
   }
 
-  /** The buffered writes are sent after the proof. */
+  /**
+   * Ends the handshake: sends the writes that were held back during it, and removes this handler.
+   */
   private void finish(ChannelHandlerContext context) {
     writes.release();
     context.flush();

@@ -53,7 +53,7 @@ public final class EntryLogStorage implements LogStorage {
     this(Disk.real(), directory, syncs);
   }
 
-  /** Opened by {@link #init}. */
+  /** Creates a log on the given disk; {@link #init} opens its files. */
   EntryLogStorage(Disk disk, Path directory, SyncLatencyTracker syncs) {
     this.disk = disk;
     this.directory = directory;

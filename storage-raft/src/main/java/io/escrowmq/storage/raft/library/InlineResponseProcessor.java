@@ -12,8 +12,9 @@ import java.lang.invoke.MethodHandles;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Matches a response with its request on the connection's event loop. The transport would wake a
- * pool thread for this step, which only wakes the caller or the executor of JRaft's callback.
+ * Matches a response with its request on the connection's event loop. By default, JRaft's transport
+ * (SOFABolt) hands this step to a pool thread. That is a wasted thread switch, because the step
+ * only wakes the caller or the executor of JRaft's callback.
  */
 final class InlineResponseProcessor extends RpcResponseProcessor {
 

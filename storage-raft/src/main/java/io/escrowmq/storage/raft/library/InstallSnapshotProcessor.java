@@ -19,13 +19,16 @@ import org.slf4j.LoggerFactory;
  * request while the member is still loading; JRaft rejects it, and responds to the same request
  * again when loading ends. The transport throws on a second response, so JRaft would never record
  * the end of loading, and closing the member would hang. A percent sign in a failure's reason would
- * have the same effect.
+ * cause the same hang, because JRaft uses the reason as a format string.
  */
 public final class InstallSnapshotProcessor extends InstallSnapshotRequestProcessor {
 
   private static final Logger log = LoggerFactory.getLogger(InstallSnapshotProcessor.class);
 
-  /** Runs on the transport's threads. */
+  /**
+   * Creates a processor without an executor of its own, so that requests run on the transport's
+   * threads.
+   */
   public InstallSnapshotProcessor() {
     super(null);
   }

@@ -30,14 +30,14 @@ final class IsolationTracker {
   private long lastContactNanos;
 
   /**
-   * The last time at which there was a leader. This may have been this member, which then receives
-   * no requests.
+   * The last time at which there was a leader. Needed in addition to {@code lastContactNanos},
+   * because this member receives no requests while it is the leader itself.
    */
   private long leaderSeenNanos;
 
   /**
-   * The time since which this member has heard from other members, after a partition or for the
-   * first time.
+   * When the last partition ended or, if there was none, when this member first heard from another
+   * member.
    */
   private long endedNanos;
 

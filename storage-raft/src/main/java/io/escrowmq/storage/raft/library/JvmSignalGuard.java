@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps JRaft from taking over SIGUSR2 for its diagnostic dumps. The JVM uses that signal to
- * suspend threads for profilers, so Flight Recorder would see nothing and JRaft would write a dump
- * each time instead.
+ * suspend threads for profilers, so with JRaft's handler, Flight Recorder would get no samples and
+ * each attempt would write a dump.
  */
 public final class JvmSignalGuard {
 

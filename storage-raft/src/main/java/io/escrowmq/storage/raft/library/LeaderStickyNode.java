@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node that votes to replace its leader only if it has not heard from the leader for an election
- * timeout, on which a {@link MajorityLease} relies. JRaft checks this for a pre-vote but not for
- * the actual vote request, although the leader may have been heard from in between.
+ * timeout. A {@link MajorityLease} relies on this rule. JRaft checks this for a pre-vote but not
+ * for the actual vote request, although the leader may have been heard from in between.
  */
 public class LeaderStickyNode extends NodeImpl {
 
@@ -98,7 +98,10 @@ public class LeaderStickyNode extends NodeImpl {
         : super.handlePreVoteRequest(request);
   }
 
-  /** Returns the response to a member that must not lead, because it cannot read the log. */
+  /**
+   * Returns the response to a member that must not lead, because its version cannot read the
+   * cluster's log format.
+   */
   private static Message refusal(Message type) {
     return RpcFactoryHelper.responseFactory()
         .newResponse(

@@ -53,9 +53,9 @@ public final class MajorityLease {
   }
 
   /**
-   * Whether this member led a moment ago and no other member can have led since. Also checks that
-   * the node still leads, because the target of a leadership transfer does not wait for the lease
-   * to expire.
+   * Whether the lease is still valid, so that no other member can have been elected. Also checks
+   * that the node still leads, because the target of a leadership transfer does not wait for the
+   * lease to expire.
    */
   public boolean isCurrent() {
     return !revoked && clock.nanos() - origin < until.get() && node.isLeader(false);

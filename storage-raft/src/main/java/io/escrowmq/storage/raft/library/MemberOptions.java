@@ -17,8 +17,8 @@ public final class MemberOptions extends NodeOptions {
 
   /**
    * Returns how long a leader keeps its role without a majority. This is somewhat longer than the
-   * election timeout, because the other members may only be late. Its {@link MajorityLease}
-   * prevents the leader from serving in the meantime.
+   * election timeout, because the other members may only be late. The leader stops serving earlier,
+   * when its {@link MajorityLease} expires.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {
@@ -29,7 +29,10 @@ public final class MemberOptions extends NodeOptions {
     return authentication;
   }
 
-  /** Excludes the members whose address matches from the protocol. Call before the node starts. */
+  /**
+   * Sets the test for member addresses with which this node exchanges no votes or entries. Call
+   * before the node starts.
+   */
   public void refuse(Predicate<String> addresses) {
     refused = addresses;
   }

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces JRaft's default RPC factory. Creates connections on which members authenticate, and
- * removes the general-purpose deserializer before the first connection.
+ * Replaces JRaft's default RPC factory. Creates connections on which members authenticate, and,
+ * before the first connection, replaces the Hessian serializer, which would instantiate any class
+ * that a peer names.
  */
 @SPI(priority = 10)
 public final class MemberRpcFactory extends BoltRaftRpcFactory {

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates members without certificates, which must all be on one machine. Each member keeps a
- * secret in its data directory and talks only to peers that can read it, so all members must run
- * under one account.
+ * secret file in its data directory and talks only to peers that can read that file, so all members
+ * must run under one account.
  *
  * <p>Members of earlier releases do not authenticate. While the group may contain such members, an
  * unauthenticated connection is accepted if the operating system reports that this member's own

@@ -40,7 +40,10 @@ public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
     return part;
   }
 
-  /** Closes the files of a member that does not stop by itself, so that it can no longer write. */
+  /**
+   * Closes the log and vote files of a node whose shutdown hangs, so that the node can no longer
+   * write.
+   */
   public void closeFiles() {
     files.forEach(Lifecycle::shutdown);
   }

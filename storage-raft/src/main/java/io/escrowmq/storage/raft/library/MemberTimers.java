@@ -28,8 +28,9 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
   private static final Set<String> DELAYED_CANDIDATES = ConcurrentHashMap.newKeySet();
 
   /**
-   * Sets whether this member lets other members start elections first. It still grants votes as
-   * early as before, which would not be the case with a longer election timeout.
+   * Sets whether this member lets other members start elections first. Only the member's own
+   * candidacy is delayed; a longer election timeout would also delay its votes for other
+   * candidates.
    */
   public static void setCandidacyDelayed(NodeId node, boolean delayed) {
     if (delayed) {

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * An RPC client that never blocks JRaft while connecting. JRaft connects while it holds its node's
  * lock, so a machine that never responds would block all votes, entries and heartbeats. This client
  * instead connects on a separate thread for each request that has no connection. Vote requests get
- * a longer timeout, because a voter first persists its vote, which stays valid for the whole
- * election.
+ * a longer timeout, because a voter syncs its vote before responding, and a late vote still counts
+ * while the election lasts.
  */
 final class NonBlockingRpcClient implements RpcClient {
 

@@ -33,7 +33,7 @@ final class PreAuthWriteBuffer extends ChannelDuplexHandler {
     }
   }
 
-  /** There is nothing to flush yet. */
+  /** Does nothing, because all writes are buffered until {@code release()}, which flushes them. */
   @Override
   public void flush(ChannelHandlerContext target) {}
 

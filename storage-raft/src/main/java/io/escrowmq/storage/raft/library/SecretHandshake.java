@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * file, without disclosing the secret.
  *
  * <pre>
- * caller    greeting: a request of the transport's first protocol, whose content is
+ * caller    greeting: a request in version 1 of SOFABolt's protocol, whose content is
  *           0 0x7d  1 version 1  2 nonce (32)
  * listener  0 "EMQS"  4 version 1  5 length of the path (2)  7 path of its secret, nonce (32), proof (32)
  * caller    0 proof (32)  32 length of the name (2)  34 its address in the list of members
@@ -38,7 +38,10 @@ final class SecretHandshake {
   static final int MAX_NAME_BYTES = 300;
   static final int MAX_PATH_BYTES = 4096;
 
-  /** The code of the transport's first protocol. */
+  /**
+   * The first byte of every frame in version 1 of SOFABolt's protocol, which JRaft uses as its
+   * transport.
+   */
   static final byte TRANSPORT = 1;
 
   private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'Q' << 8 | 'S';
@@ -112,7 +115,10 @@ final class SecretHandshake {
     }
   }
 
-  /** Skips the response of an earlier release. Returns false if the response is incomplete. */
+  /**
+   * Skips the response with which a listener of an earlier release rejects the greeting. Returns
+   * false if the response is incomplete.
+   */
   static boolean skipResponse(ByteBuf in) throws IOException {
     if (in.readableBytes() < RESPONSE_HEAD_BYTES) {
       return false;

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Responds to a leader's entries and heartbeats immediately. JRaft's own processor orders responses
- * by request sequence number, and restarts the numbering when a connection closes. It may then wait
- * for a response that was sent long ago, and the leader hears nothing for about 15 s. Unordered
- * responses are safe, because the leader sorts them by sequence number.
+ * by request sequence number, and restarts the numbering when a connection closes. That processor
+ * may then hold back all responses while it waits for a number that was answered long ago, and the
+ * leader hears nothing for about 15 s. Unordered responses are safe, because the leader sorts them
+ * by sequence number.
  */
 public final class UnorderedAppendProcessor extends AppendEntriesRequestProcessor {
 

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the newest epoch that this member has seen, and its vote. An election waits for this file
- * on each member, so an update is one write and one sync in place, whereas JRaft's default storage
- * creates a new file each time.
+ * Stores the newest epoch (Raft term) that this member has seen, and the candidate that this member
+ * voted for in that epoch. An election waits for this file on each member, so an update is one
+ * write and one sync in place, whereas JRaft's default storage creates a new file each time.
  *
  * <pre>
  * two slots of 2048 bytes, written alternately; the newest intact slot is valid
@@ -51,7 +51,7 @@ final class VoteFile implements RaftMetaStorage {
    */
   private record Vote(long write, long epoch, String member) {}
 
-  /** Opened by {@link #init}. */
+  /** Creates the vote storage; {@link #init} opens its file. */
   VoteFile(Path directory, SyncLatencyTracker syncs) {
     this.directory = directory;
     this.syncs = syncs;

@@ -71,7 +71,10 @@ public record StandbyFile(Path directory) {
     }
   }
 
-  /** Throws if the directory does not fit the server's {@code standby} setting. */
+  /**
+   * Throws if a promotion was interrupted, or if the directory's stage contradicts the server's
+   * {@code standby} setting.
+   */
   public void checkStart(boolean standby, boolean hasShards) {
     Stage stage = read().stage();
     if (stage == Stage.PROMOTING) {
