@@ -124,10 +124,9 @@ final class CheckBackSender {
   }
 
   /**
-   * Abandons check-backs whose channel did not complete in time; no attempt is counted for them. A
-   * write to the store is never abandoned, however slow: until the write completes, the hold
-   * appears unchecked, so the same check-back would be sent again or the same transaction parked
-   * twice.
+   * Abandons check-backs whose send did not complete in time; they do not count as attempts. An
+   * action that waits for a write to the store is never abandoned. Otherwise the hold would still
+   * look due, and the check-back or the parking would be repeated.
    */
   private void abandonTimedOut(long nowMs) {
     // A ticket dated in the future was issued before the clock was set back.

@@ -13,7 +13,7 @@ import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
 import io.escrowmq.storage.raft.standby.OfflineLeader;
-import io.escrowmq.storage.raft.standby.PromotionRewind;
+import io.escrowmq.storage.raft.standby.PromotionRewindFactory;
 import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,7 +151,7 @@ final class RaftShardFiles implements ShardFiles {
         if (store.end() == 0) {
           throw notReplicated();
         }
-        rewinds.add(PromotionRewind.of(store.reads().log(), context.time().nowMs()));
+        rewinds.add(PromotionRewindFactory.of(store.reads().log(), context.time().nowMs()));
       }
     }
     if (!preview) {
@@ -197,7 +197,7 @@ final class RaftShardFiles implements ShardFiles {
       for (int shard = 0; shard < rewinds.size(); shard++) {
         FolderTree.delete(raftDirectory(settings, shard));
         Disk.real().forceDirectory(RaftCluster.directory(settings, shard));
-        write(settings, context, shard, PromotionRewind.batchOf(rewinds.get(shard)));
+        write(settings, context, shard, PromotionRewindFactory.batchOf(rewinds.get(shard)));
       }
       Files.deleteIfExists(members);
       Files.deleteIfExists(members.resolveSibling("witness"));

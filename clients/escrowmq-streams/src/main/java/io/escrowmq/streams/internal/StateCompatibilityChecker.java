@@ -88,11 +88,11 @@ public final class StateCompatibilityChecker {
   }
 
   /**
-   * Allows the grace periods of a store to change. The store keeps its first state signature,
-   * because the due times of its stored timers include the first grace periods.
+   * Allows the grace periods of a store to change. The store keeps its original state signature,
+   * because its stored timers were computed with the original grace periods.
    *
-   * @param listener receives the first grace periods in milliseconds, before any task runs, if they
-   *     differ from the current ones
+   * @param listener receives the original grace periods in milliseconds, before any task runs, if
+   *     they differ from the configured ones
    */
   public void allowOtherGrace(String store, Consumer<List<Long>> listener) {
     graceListeners.put(store, listener);

@@ -356,8 +356,8 @@ public final class ReplicaStore implements AutoCloseable {
     boolean own = output.isOwn(chunk);
     List<LogFrame> frames = write(chunk, !own);
     if (own) {
-      // Do not wait for the engine thread. The writes complete only after this task has committed
-      // them, and later tasks are queued behind this one.
+      // Do not wait for the engine thread. The batches' receipts complete only when commitOwn runs,
+      // and tasks that are posted later run after commitOwn.
       engine.post(() -> commitOwn(appliedEntry));
     } else {
       onEngine(() -> replay(frames, appliedEntry));

@@ -23,7 +23,7 @@ public final class ConfirmationOption {
    *
    * @param refusal the error message if the user does not confirm
    */
-  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  @SuppressWarnings("SystemConsoleNull") // System.console() may return null
   public void require(String question, String refusal) {
     if (yes) {
       return;

@@ -27,7 +27,7 @@ public final class SecretOptions {
     return prompt || file != null;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  @SuppressWarnings("SystemConsoleNull") // System.console() may return null
   public String read(String user) {
     if (file != null) {
       return fromFile(file);

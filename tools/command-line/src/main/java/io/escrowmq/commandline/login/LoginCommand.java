@@ -122,7 +122,7 @@ public final class LoginCommand implements Callable<Integer> {
     }
   }
 
-  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  @SuppressWarnings("SystemConsoleNull") // System.console() may return null
   private String secret(String name) {
     if (secretFile != null) {
       try {

@@ -19,9 +19,9 @@ import java.util.TreeMap;
  * the old cluster's latest messages. The broker then corrects consumers whose positions lie among
  * the lost messages, and fences stream tasks. Blocks.
  */
-public final class PromotionRewind {
+public final class PromotionRewindFactory {
 
-  private PromotionRewind() {}
+  private PromotionRewindFactory() {}
 
   /** Returns a rewind in which each queue may have lost messages after its current end. */
   public static StoreRewind of(MessageLog log, long nowMs) {
