@@ -110,10 +110,7 @@ final class SentMessageTest {
     }
   }
 
-  /**
-   * The JDK's XML parser counts entity references such as {@code &lt;}, and has a low default
-   * limit.
-   */
+  /** The JDK's XML parser counts references to predefined entities, and has a low limit. */
   @Test
   void aTextMayBeFullOfMarkup() {
     String text = "<".repeat(200_000);
