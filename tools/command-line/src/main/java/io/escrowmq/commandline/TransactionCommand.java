@@ -46,7 +46,7 @@ final class TransactionCommand extends ParentCommand {
     Map<String, Object> requestBody(AdminApiClient api) {
       if (reason == null) {
         throw CliException.usage(
-            "why?", "Give a reason with --reason TEXT; it becomes part of the audit record.");
+            "a reason is required", "Pass --reason TEXT; it becomes part of the audit record.");
       }
       return RestFields.of("reason", reason, "operator", operatorOption.name(api).orElse(null));
     }
