@@ -73,7 +73,7 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
 
   /**
    * Returns whether the engine still has the message, by reading it. The engine's bounds may be
-   * stale: an engine may delete messages, and skip them in {@code offsetAt}, before it publishes
+   * stale: an engine may delete messages, and skip them in {@link #offsetAt}, before it publishes
    * its new bounds.
    */
   private boolean isLocal(QueueId queue, long offset) {

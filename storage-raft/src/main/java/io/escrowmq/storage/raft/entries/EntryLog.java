@@ -280,8 +280,8 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Replaces the elements of {@code files} from index {@code at} on with {@code file}; the replaced
-   * files become spares.
+   * Replaces the elements of {@link #files} from index {@code at} on with {@code file}; the
+   * replaced files become spares.
    */
   private void replaceFrom(int at, EntryFile file) {
     lock.writeLock().lock();
