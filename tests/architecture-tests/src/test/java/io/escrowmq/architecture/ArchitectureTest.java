@@ -60,8 +60,14 @@ final class ArchitectureTest {
           "java.security.SecureRandom", Set.of("<init>"),
           "java.util.concurrent.ThreadLocalRandom", Set.of("current"));
 
-  /** Made by the build out of the protocol's definition, and as its tools make it. */
+  /** The classes that the build generates from the gRPC protocol's definition. */
   private static final String GENERATED = "/io/escrowmq/protocol/grpc/v2/";
+
+  /**
+   * The copies of a packaged program's dependencies. The Class-Path of the program's manifest adds
+   * them in {@code mvn verify}, even if this module's pom excludes them.
+   */
+  private static final String COPIED_DEPENDENCIES = "/target/lib/";
 
   /** The modules that an installation does not run: libraries for applications, and build tools. */
   private static final String NOT_SERVER_MODULES =
@@ -71,6 +77,7 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains(GENERATED))
+          .withImportOption(location -> !location.contains(COPIED_DEPENDENCIES))
           // Links use the frame codec of this client library, which has its own rules.
           .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
           .importPackages("io.escrowmq");
@@ -267,7 +274,7 @@ final class ArchitectureTest {
                       type.getMethods().stream()
                           .filter(method -> !method.getModifiers().contains(STATIC))
                           .filter(method -> !method.getModifiers().contains(SYNTHETIC))
-                          .filter(method -> !isDoor(method))
+                          .filter(method -> !isSpiAccessor(method))
                           .count();
                   if (methods > MAX_SPI_METHODS) {
                     problem.accept(type.getName() + " has " + methods + " methods");
@@ -310,8 +317,8 @@ final class ArchitectureTest {
     return Modules.of(type).filter(module -> module.endsWith(".testkit")).isPresent();
   }
 
-  /** An accessor of another part of the same SPI: a facade's size is what it does itself. */
-  private static boolean isDoor(JavaMethod method) {
+  /** Whether the method only returns another interface of the same SPI. */
+  private static boolean isSpiAccessor(JavaMethod method) {
     JavaClass result = method.getRawReturnType();
     return method.getRawParameterTypes().isEmpty()
         && result.isInterface()
