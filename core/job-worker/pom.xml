@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>certificates</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>job-protocol</artifactId>
       <version>${project.version}</version>
     </dependency>

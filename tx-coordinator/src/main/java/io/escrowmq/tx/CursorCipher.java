@@ -2,6 +2,7 @@ package io.escrowmq.tx;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -32,7 +33,8 @@ final class CursorCipher {
   String encrypt(String text) {
     try {
       byte[] plain = text.getBytes(UTF_8);
-      byte[] nonce = Arrays.copyOf(Digests.hmac(nonceKey).doFinal(plain), NONCE_BYTES);
+      byte[] nonce =
+          Arrays.copyOf(HashFunctions.newHmacSha256(nonceKey).doFinal(plain), NONCE_BYTES);
       byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(plain);
       byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + sealed.length);
       System.arraycopy(sealed, 0, all, NONCE_BYTES, sealed.length);

@@ -2,6 +2,7 @@ package io.escrowmq.tx;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.TxHandle;
@@ -33,7 +34,7 @@ final class HandleGenerator {
 
   HandleGenerator(byte[] secret, RandomBytesSource random) {
     this.random = random;
-    this.keyed = Digests.hmac(secret);
+    this.keyed = HashFunctions.newHmacSha256(secret);
   }
 
   /**
@@ -96,7 +97,7 @@ final class HandleGenerator {
 
   /** Returns the first 16 bytes of the SHA-256 digest. */
   static byte[] shortDigest(byte[] bytes) {
-    return Arrays.copyOf(Digests.sha256().digest(bytes), 2 * Long.BYTES);
+    return Arrays.copyOf(HashFunctions.sha256(bytes), 2 * Long.BYTES);
   }
 
   /** Returns a MAC that has already been updated with the given strings. */

@@ -1,5 +1,6 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
@@ -31,7 +32,8 @@ public final class ServerSecret {
     return tables
         .get(TABLE, KEY)
         .map(row ->
-            Digests.hmac(row.value().toArray()).doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
+            HashFunctions.newHmacSha256(row.value().toArray())
+                .doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Reads the secret, creating it if this is the first start on the store. Blocks. */

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.storage.StorageException;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,6 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
   static final String HEADER = "EscrowMQ-Client-Address";
 
   private static final Logger log = LoggerFactory.getLogger(ForwardedRequestFilter.class);
-  private static final String ALGORITHM = "HmacSHA256";
 
   /** The validity of a header, which allows for clock skew between servers. */
   private static final long VALID_MS = Duration.ofMinutes(5).toMillis();
@@ -150,14 +148,8 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
             path,
             Objects.requireNonNullElse(query, ""),
             Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), ""));
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(key, ALGORITHM));
-      return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(
-          "the Java runtime lacks the required algorithm " + ALGORITHM, e);
-    }
+    Mac mac = HashFunctions.newHmacSha256(key);
+    return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Presents the request as if it came directly from the client. */

@@ -1,8 +1,6 @@
 package io.escrowmq.server.sessions;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.escrowmq.codec.HashFunctions;
 import java.util.Base64;
 
 /** Encodes random values and hashes for URLs and cookies. */
@@ -15,12 +13,7 @@ public final class LoginTokenEncoder {
    * code challenge (RFC 7636).
    */
   public static String sha256(String text) {
-    try {
-      return encode(
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the Java runtime lacks the required algorithm SHA-256", e);
-    }
+    return encode(HashFunctions.sha256(text));
   }
 
   /** Returns the bytes in URL-safe Base64 without padding. */

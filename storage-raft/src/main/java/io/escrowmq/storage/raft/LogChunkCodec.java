@@ -1,11 +1,11 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Frames;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Segment;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Step;
-import io.escrowmq.storage.raft.entries.Checksums;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ final class LogChunkCodec {
   }
 
   private static int checksum(ByteBuffer whole) {
-    return Checksums.crc32c(whole.slice(BODY_AT, whole.limit() - BODY_AT));
+    return HashFunctions.crc32c(whole.slice(BODY_AT, whole.limit() - BODY_AT));
   }
 
   private static StorageException.Corrupt damaged(String reason) {

@@ -2,9 +2,9 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
-import io.escrowmq.storage.raft.entries.Checksums;
 import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,6 +82,6 @@ final class SnapshotFile {
   }
 
   private static int checksum(ByteBuffer whole) {
-    return Checksums.crc32c(whole.slice(0, BODY_BYTES));
+    return HashFunctions.crc32c(whole.slice(0, BODY_BYTES));
   }
 }

@@ -19,7 +19,8 @@ final class Modules {
           Map.entry("job.protocol", Set.of("spi.protocol")),
           Map.entry(
               "job.worker",
-              Set.of("codec", "inbox", "job.protocol", "spi.protocol", "spi.storage")),
+              Set.of(
+                  "certificates", "codec", "inbox", "job.protocol", "spi.protocol", "spi.storage")),
           Map.entry("json.reader", Set.of()),
           Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
@@ -63,7 +64,7 @@ final class Modules {
               Set.of("codec", "device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.coap",
-              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
+              Set.of("codec", "device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "saga.coordinator", Set.of("codec", "json.reader", "spi.protocol", "spi.storage")),
           Map.entry(
@@ -83,7 +84,14 @@ final class Modules {
           Map.entry("server.files", Set.of("node", "spi.storage")),
           Map.entry(
               "server.checks",
-              Set.of("server.files", "node", "tx", "spi.protocol", "spi.storage", "storage.jdbc")),
+              Set.of(
+                  "codec",
+                  "server.files",
+                  "node",
+                  "tx",
+                  "spi.protocol",
+                  "spi.storage",
+                  "storage.jdbc")),
           Map.entry(
               "server.settings",
               Set.of(
@@ -115,7 +123,8 @@ final class Modules {
                   "journal")),
           // The node without a protocol.
           Map.entry(
-              "migration", Set.of("commandline", "node", "broker", "spi.protocol", "spi.storage")),
+              "migration",
+              Set.of("codec", "commandline", "node", "broker", "spi.protocol", "spi.storage")),
           // Of tx only the name of the table by which a server's store is known.
           Map.entry(
               "storage.check",

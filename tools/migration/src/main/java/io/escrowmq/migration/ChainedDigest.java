@@ -1,10 +1,10 @@
 package io.escrowmq.migration;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A resumable digest over the messages of a queue: SHA-256 over the previous digest and the next
@@ -19,19 +19,7 @@ final class ChainedDigest {
   /** The digest before the first message. */
   static final Bytes START = Bytes.wrap(new byte[BYTES]);
 
-  private final MessageDigest sha256;
-
-  ChainedDigest() {
-    sha256 = sha256();
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
-    }
-  }
+  private final MessageDigest sha256 = HashFunctions.newSha256();
 
   /** Returns the digest after one more record, whose position field must be 0. */
   Bytes next(Bytes before, ByteBuffer record) {

@@ -1,5 +1,6 @@
 package io.escrowmq.migration;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.node.OfflineStore;
@@ -135,7 +136,7 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
 
   /** Digest of all rows that a server reads and writes. */
   private Bytes fingerprint() {
-    MessageDigest digest = ChainedDigest.sha256();
+    MessageDigest digest = HashFunctions.newSha256();
     for (String table : storage.tables().names()) {
       if (!OWN_TABLES.contains(table)) {
         update(digest, Bytes.utf8(table));

@@ -2,8 +2,7 @@ package io.escrowmq.sql.expression;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.escrowmq.codec.HashFunctions;
 import java.util.HexFormat;
 
 /** Hashes strings, for SQL functions and for shortened names and signatures. */
@@ -11,11 +10,7 @@ public final class StringHasher {
   private StringHasher() {}
 
   public static String hex(String algorithm, String text) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance(algorithm).digest(text.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM has no " + algorithm, e);
-    }
+    return HexFormat.of()
+        .formatHex(HashFunctions.newDigest(algorithm).digest(text.getBytes(UTF_8)));
   }
 }

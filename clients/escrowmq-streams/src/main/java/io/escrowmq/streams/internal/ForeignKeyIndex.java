@@ -2,12 +2,11 @@ package io.escrowmq.streams.internal;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateKey;
 import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -183,20 +182,15 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
     // The root's key is hashed, because a foreign key of the maximum length would leave no room for
     // the child's number.
     byte[] childKey =
-        new ByteWriter().raw(level == 0 ? sha256(key) : key).int8((int) child).toArray();
+        new ByteWriter()
+            .raw(level == 0 ? HashFunctions.sha256(key) : key)
+            .int8((int) child)
+            .toArray();
     node.context().repartition(childStep, new StateKey(childKey), request.bytes());
   }
 
   private void respond(KeySlots node, Request request) {
     byte[] name = new ByteWriter().int8(level).raw(node.state().key().bytes()).toArray();
     node.context().repartition(mergeStep, new StateKey(request.row()), request.response(name));
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.archive.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -18,7 +19,7 @@ final class KeyTable {
   static final int BLOCK_BITS = 16;
   static final int BLOCK_MASK = (1 << BLOCK_BITS) - 1;
 
-  private final MessageDigest sha256 = ObjectChecksums.digest("SHA-256");
+  private final MessageDigest sha256 = HashFunctions.newSha256();
   private final LongStream.Builder entries = LongStream.builder();
   private long sizeBytes;
 

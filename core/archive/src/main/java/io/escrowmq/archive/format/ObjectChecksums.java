@@ -1,9 +1,9 @@
 package io.escrowmq.archive.format;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Bytes;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.zip.CRC32C;
 
 /** The checksums and digests of the archive. Stateless. */
 public final class ObjectChecksums {
@@ -26,7 +26,7 @@ public final class ObjectChecksums {
    * once would prolong a GC pause of the server.
    */
   private static byte[] digestInSlices(String algorithm, byte[] content) {
-    MessageDigest digest = digest(algorithm);
+    MessageDigest digest = HashFunctions.newDigest(algorithm);
     int from = 0;
     while (from < content.length) {
       int length = Math.min(SLICE_BYTES, content.length - from);
@@ -37,16 +37,6 @@ public final class ObjectChecksums {
   }
 
   static int crc32c(byte[] bytes, int from, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, from, length);
-    return (int) crc.getValue();
-  }
-
-  static MessageDigest digest(String algorithm) {
-    try {
-      return MessageDigest.getInstance(algorithm);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime has no " + algorithm, e);
-    }
+    return HashFunctions.crc32c(ByteBuffer.wrap(bytes, from, length));
   }
 }

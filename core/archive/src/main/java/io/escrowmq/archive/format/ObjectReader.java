@@ -3,6 +3,7 @@ package io.escrowmq.archive.format;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -100,7 +101,7 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
 
   /** Reads the whole object and returns its digest. */
   public Bytes sha256() {
-    MessageDigest digest = ObjectChecksums.digest("SHA-256");
+    MessageDigest digest = HashFunctions.newSha256();
     for (long from = 0; from < object.sizeBytes(); from += DIGEST_RANGE_BYTES) {
       digest.update(
           bucket.get(object, from, (int) Math.min(DIGEST_RANGE_BYTES, object.sizeBytes() - from)));

@@ -1,30 +1,22 @@
 package io.escrowmq.job.worker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayInputStream;
+import io.escrowmq.certificates.TlsIdentity;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Trusts the certificate of the worker's own server under any host name. The certificate of any
@@ -98,43 +90,25 @@ final class BrokerTrustManager extends X509ExtendedTrustManager {
     return ownChain().indexOf(chain[0]) != 0;
   }
 
-  private List<Certificate> ownChain() throws CertificateException {
+  private List<X509Certificate> ownChain() throws CertificateException {
     try {
-      // Extract the certificates: the file may also contain the key, comments or a byte-order mark.
-      String blocks =
-          Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----")
-              .matcher(Files.readString(chainFile, StandardCharsets.ISO_8859_1))
-              .results()
-              .map(MatchResult::group)
-              .collect(Collectors.joining("\n"));
-      return new ArrayList<>(
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(blocks.getBytes(UTF_8))));
-    } catch (IOException e) {
+      return TlsIdentity.certificates(Files.readAllBytes(chainFile));
+    } catch (IOException | GeneralSecurityException e) {
       throw new CertificateException("cannot read " + chainFile, e);
     }
   }
 
   private X509ExtendedTrustManager authorities() throws CertificateException {
-    List<Certificate> trusted = ownChain();
+    List<X509Certificate> trusted = new ArrayList<>(ownChain());
     try {
-      trusted.addAll(List.of(trustManager(null).getAcceptedIssuers()));
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate certificate : trusted) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
-      }
-      return trustManager(store);
+      TrustManagerFactory runtime =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      runtime.init((KeyStore) null);
+      trusted.addAll(
+          List.of(((X509TrustManager) runtime.getTrustManagers()[0]).getAcceptedIssuers()));
+      return TlsIdentity.trustManager(trusted);
     } catch (IOException | GeneralSecurityException e) {
       throw new CertificateException("cannot load the trusted authorities", e);
     }
-  }
-
-  private static X509ExtendedTrustManager trustManager(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 }

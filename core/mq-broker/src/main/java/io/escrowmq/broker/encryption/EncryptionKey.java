@@ -2,7 +2,7 @@ package io.escrowmq.broker.encryption;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.escrowmq.tx.Digests;
+import io.escrowmq.codec.HashFunctions;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class EncryptionKey {
   }
 
   private static byte[] derive(byte[] material, String purpose) {
-    return Digests.hmac(material).doFinal(purpose.getBytes(US_ASCII));
+    return HashFunctions.newHmacSha256(material).doFinal(purpose.getBytes(US_ASCII));
   }
 
   /** Returns the id, in 16 lower-case hexadecimal digits. */

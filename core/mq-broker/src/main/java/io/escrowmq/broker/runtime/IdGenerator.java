@@ -1,8 +1,8 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.tx.Digests;
 import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +109,7 @@ public final class IdGenerator {
   }
 
   private static HoldId hashed(String first, String second, long number, int copy) {
-    MessageDigest digest = Digests.sha256();
+    MessageDigest digest = HashFunctions.newSha256();
     digest.update(first.getBytes(StandardCharsets.UTF_8));
     digest.update((byte) 0);
     digest.update(second.getBytes(StandardCharsets.UTF_8));

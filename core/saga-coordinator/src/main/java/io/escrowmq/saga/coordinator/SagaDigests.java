@@ -2,9 +2,9 @@ package io.escrowmq.saga.coordinator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Derives ids from strings. Stateless. */
@@ -26,12 +26,7 @@ public final class SagaDigests {
    * is secret, the result cannot be computed without it.
    */
   public static String of(String... texts) {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the Java runtime lacks SHA-256", e);
-    }
+    MessageDigest digest = HashFunctions.newSha256();
     for (String text : texts) {
       byte[] bytes = text.getBytes(UTF_8);
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());

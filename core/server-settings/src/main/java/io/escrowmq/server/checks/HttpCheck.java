@@ -2,6 +2,7 @@ package io.escrowmq.server.checks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.TimeSource;
@@ -16,7 +17,6 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -49,7 +48,6 @@ final class HttpCheck implements ExternalCheck {
    */
   static final String TIMESTAMP = "X-EscrowMQ-Timestamp";
 
-  private static final String ALGORITHM = "HmacSHA256";
   private static final int MAX_CONCURRENT = 32;
   private static final int MAX_RESPONSE_BYTES = 4096;
   private static final int OK = 200;
@@ -133,14 +131,9 @@ final class HttpCheck implements ExternalCheck {
    * because the handle has a fixed length and the time has only digits.
    */
   static String signature(byte[] secret, String handle, long timeMs, String key) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(secret, ALGORITHM));
-      mac.update((handle + "." + timeMs + "." + key).getBytes(UTF_8));
-      return HexFormat.of().formatHex(mac.doFinal());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK cannot sign with " + ALGORITHM, e);
-    }
+    Mac mac = HashFunctions.newHmacSha256(secret);
+    mac.update((handle + "." + timeMs + "." + key).getBytes(UTF_8));
+    return HexFormat.of().formatHex(mac.doFinal());
   }
 
   private Answer answer(HttpResponse<byte[]> response) {

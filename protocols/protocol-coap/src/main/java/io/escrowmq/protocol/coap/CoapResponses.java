@@ -2,8 +2,8 @@ package io.escrowmq.protocol.coap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.device.topics.messages.DeviceMessage;
-import io.escrowmq.protocol.net.Digests;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.tracing.TraceContext;
@@ -97,7 +97,7 @@ final class CoapResponses {
         ByteBuffer.allocate(Integer.BYTES + payload.length)
             .putInt(response.getOptions().getContentFormat())
             .put(payload);
-    response.getOptions().addETag(Arrays.copyOf(Digests.sha256(content.array()), ETAG_BYTES));
+    response.getOptions().addETag(Arrays.copyOf(HashFunctions.sha256(content.array()), ETAG_BYTES));
     return response;
   }
 

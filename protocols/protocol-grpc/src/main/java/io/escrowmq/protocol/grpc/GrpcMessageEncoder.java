@@ -3,6 +3,7 @@ package io.escrowmq.protocol.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.escrowmq.codec.CompressionFormat;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.protocol.grpc.v2.DeadLetterQueue;
 import io.escrowmq.protocol.grpc.v2.Digest;
 import io.escrowmq.protocol.grpc.v2.DigestType;
@@ -10,7 +11,6 @@ import io.escrowmq.protocol.grpc.v2.Encoding;
 import io.escrowmq.protocol.grpc.v2.Message;
 import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.SystemProperties;
-import io.escrowmq.protocol.net.Digests;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.tracing.TraceContext;
@@ -148,7 +148,7 @@ final class GrpcMessageEncoder {
     system
         .setBodyEncoding(encoding)
         .setBodyDigest(
-            Digest.newBuilder().setType(DigestType.MD5).setChecksum(Digests.md5Hex(body)));
+            Digest.newBuilder().setType(DigestType.MD5).setChecksum(HashFunctions.md5Hex(body)));
     return UnsafeByteOperations.unsafeWrap(body);
   }
 

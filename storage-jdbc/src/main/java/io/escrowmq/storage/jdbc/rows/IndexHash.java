@@ -1,11 +1,10 @@
 package io.escrowmq.storage.jdbc.rows;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +20,8 @@ public final class IndexHash {
 
   public static long of(String topic, Field field, String value) {
     String text = topic + '\0' + (field == Field.KEY ? "key" : "unique") + '\0' + value;
-    return ByteBuffer.wrap(sha256().digest(text.getBytes(StandardCharsets.UTF_8))).getLong();
+    return ByteBuffer.wrap(HashFunctions.newSha256().digest(text.getBytes(StandardCharsets.UTF_8)))
+        .getLong();
   }
 
   /** Returns the hashes of all keys and the unique id of a message with these properties. */
@@ -37,13 +37,5 @@ public final class IndexHash {
       hashes.add(of(topic, Field.UNIQUE_ID, unique));
     }
     return hashes;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the Java platform lacks SHA-256", e);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
+import io.escrowmq.codec.HashFunctions;
 import java.nio.ByteBuffer;
 
 /**
@@ -20,6 +21,6 @@ public record EntryData(byte[] bytes, ByteBuffer suffix, boolean marked) {
   }
 
   int crc() {
-    return Checksums.crc32c(ByteBuffer.wrap(bytes), suffix.duplicate());
+    return HashFunctions.crc32c(ByteBuffer.wrap(bytes), suffix.duplicate());
   }
 }

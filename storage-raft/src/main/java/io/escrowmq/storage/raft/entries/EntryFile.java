@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class EntryFile implements Closeable {
     EntryRecordHeader head =
         record.hasRemaining() ? null : EntryRecordHeader.decode(header.number(), record.flip(), 0);
     byte[] body = new byte[head == null ? 0 : head.length()];
-    if (head == null || head.bodyCrc() != Checksums.crc32c(bodyOf(record, body))) {
+    if (head == null || head.bodyCrc() != HashFunctions.crc32c(bodyOf(record, body))) {
       throw new IOException("entry " + index + " in " + path + " is damaged");
     }
     return body;

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
+import io.escrowmq.codec.HashFunctions;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,7 @@ record EntryRecordHeader(
   }
 
   private static int crc(long file, ByteBuffer source, int at) {
-    return Checksums.crc32c(
+    return HashFunctions.crc32c(
         ByteBuffer.allocate(Long.BYTES).putLong(0, file),
         source.duplicate().limit(at + BYTES).position(at + 4));
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
+import io.escrowmq.codec.HashFunctions;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Optional;
@@ -71,6 +72,6 @@ record FileHeader(long number, long previous, long first, long kept, long writes
   }
 
   private static int crc(ByteBuffer page, int at) {
-    return Checksums.crc32c(page.duplicate().limit(at + END).position(at + FIELDS));
+    return HashFunctions.crc32c(page.duplicate().limit(at + END).position(at + FIELDS));
   }
 }

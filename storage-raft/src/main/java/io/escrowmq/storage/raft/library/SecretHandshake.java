@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.library;
 
+import io.escrowmq.codec.HashFunctions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,11 +10,9 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,19 +175,14 @@ final class SecretHandshake {
       byte[] callerNonce,
       byte[] listenerNonce,
       ConnectionEndpoints connectionEndpoints) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-      mac.update(side.name().getBytes(StandardCharsets.US_ASCII));
-      mac.update(callerNonce);
-      mac.update(listenerNonce);
-      mac.update(
-          (connectionEndpoints.caller() + "\n" + connectionEndpoints.listener())
-              .getBytes(StandardCharsets.UTF_8));
-      return Arrays.copyOf(mac.doFinal(), PROOF_BYTES);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime lacks HmacSHA256", e);
-    }
+    Mac mac = HashFunctions.newHmacSha256(secret);
+    mac.update(side.name().getBytes(StandardCharsets.US_ASCII));
+    mac.update(callerNonce);
+    mac.update(listenerNonce);
+    mac.update(
+        (connectionEndpoints.caller() + "\n" + connectionEndpoints.listener())
+            .getBytes(StandardCharsets.UTF_8));
+    return Arrays.copyOf(mac.doFinal(), PROOF_BYTES);
   }
 
   /** Compares in constant time. */

@@ -9,9 +9,9 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.DiskFile;
-import io.escrowmq.storage.raft.entries.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,7 @@ final class VoteFile implements RaftMetaStorage {
   }
 
   private static int crc(ByteBuffer slot) {
-    return Checksums.crc32c(slot.duplicate().position(4));
+    return HashFunctions.crc32c(slot.duplicate().position(4));
   }
 
   private static Vote read(DiskFile file) throws IOException {

@@ -2,6 +2,7 @@ package io.escrowmq.job.worker.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outgoing;
@@ -14,7 +15,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Posts each message with the signature of Standard Webhooks 1.0. If the table has the option
@@ -41,7 +40,6 @@ final class WebHookSink implements DeliverySink {
   private static final int MAX_CONCURRENT_CALLS = 16;
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
   private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
-  private static final String ALGORITHM = "HmacSHA256";
 
   private final DeliveredTable table;
   private final JobDestination.Http destination;
@@ -124,14 +122,9 @@ final class WebHookSink implements DeliverySink {
   }
 
   private String sign(String prefix, byte[] body) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(Base64.getDecoder().decode(destination.keyBase64()), ALGORITHM));
-      mac.update(prefix.getBytes(UTF_8));
-      return Base64.getEncoder().encodeToString(mac.doFinal(body));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the Java runtime lacks " + ALGORITHM, e);
-    }
+    Mac mac = HashFunctions.newHmacSha256(Base64.getDecoder().decode(destination.keyBase64()));
+    mac.update(prefix.getBytes(UTF_8));
+    return Base64.getEncoder().encodeToString(mac.doFinal(body));
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.escrowmq.device.topics.messages;
 
-import io.escrowmq.protocol.net.Digests;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -53,7 +53,7 @@ public record TopicFilter(
     String name = DevicePaths.name(shareName());
     return isWholeTopic()
         ? name
-        : name + "-" + HexFormat.of().formatHex(Digests.sha256(paths()), 0, HASH_BYTES);
+        : name + "-" + HexFormat.of().formatHex(HashFunctions.sha256(paths()), 0, HASH_BYTES);
   }
 
   private String shareName() {

@@ -1,7 +1,7 @@
 package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.protocol.net.Digests;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 
@@ -38,7 +38,7 @@ public record SessionKey(String user, String clientId) implements Comparable<Ses
 
   /** Returns the number that identifies this session in the messages that it publishes; never 0. */
   public long publisherId() {
-    return ByteBuffer.wrap(Digests.sha256(user + END + clientId)).getLong() | 1;
+    return ByteBuffer.wrap(HashFunctions.sha256(user + END + clientId)).getLong() | 1;
   }
 
   @Override

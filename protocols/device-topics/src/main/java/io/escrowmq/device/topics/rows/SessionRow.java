@@ -2,8 +2,8 @@ package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.device.topics.messages.TopicFilter;
-import io.escrowmq.protocol.net.Digests;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -105,7 +105,7 @@ public record SessionRow(
      */
     public static RetainedAt of(String path, Message retained) {
       return new RetainedAt(
-          path, ByteBuffer.wrap(Digests.sha256(retained.propertiesText())).getLong());
+          path, ByteBuffer.wrap(HashFunctions.sha256(retained.propertiesText())).getLong());
     }
   }
 

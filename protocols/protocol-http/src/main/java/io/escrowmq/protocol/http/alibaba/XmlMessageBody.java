@@ -2,7 +2,7 @@ package io.escrowmq.protocol.http.alibaba;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.protocol.net.Digests;
+import io.escrowmq.codec.HashFunctions;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +49,6 @@ public record XmlMessageBody(String text, boolean base64) {
 
   /** Returns the body MD5 as the SDKs define it: the digest of the body's text. */
   static String md5(String text) {
-    return Digests.md5Hex(ByteBuffer.wrap(text.getBytes(UTF_8)));
+    return HashFunctions.md5Hex(ByteBuffer.wrap(text.getBytes(UTF_8)));
   }
 }

@@ -1,16 +1,15 @@
 package io.escrowmq.protocol.mqtt.relay;
 
 import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.HashFunctions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The challenge-response proof with which a server identifies the client whose connection it relays
@@ -32,7 +31,6 @@ public final class RelayProof {
   private static final int CLAIM_BYTES = 1 + 1 + ADDRESS_BYTES + 2;
   private static final int MAC_BYTES = 32;
   static final int BYTES = CLAIM_BYTES + MAC_BYTES;
-  private static final String ALGORITHM = "HmacSHA256";
 
   private RelayProof() {}
 
@@ -73,13 +71,8 @@ public final class RelayProof {
   }
 
   private static byte[] code(byte[] key, byte[] challenge, byte[] claim) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(key, ALGORITHM));
-      mac.update(challenge);
-      return mac.doFinal(claim);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
-    }
+    Mac mac = HashFunctions.newHmacSha256(key);
+    mac.update(challenge);
+    return mac.doFinal(claim);
   }
 }
