@@ -1,11 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
@@ -52,11 +52,11 @@ record BothClientsBenchmark(BenchmarkSetup setup, BenchmarkTarget target) {
     }
 
     void measure(int number) throws Exception {
-      Duration clientBefore = Processes.ownCpuTime();
+      Duration clientBefore = BenchmarkProcesses.ownCpuTime();
       Duration serverBefore = target.cpu();
       roundResults.add(number, round.call());
       if (number >= 0) {
-        client = client.plus(Processes.ownCpuTime().minus(clientBefore));
+        client = client.plus(BenchmarkProcesses.ownCpuTime().minus(clientBefore));
         server = server.plus(target.cpu().minus(serverBefore));
       }
     }

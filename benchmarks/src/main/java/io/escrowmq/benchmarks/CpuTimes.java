@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks;
 
-import io.escrowmq.benchmarks.harness.Processes;
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.server.process.ServerProcess;
 import java.time.Duration;
 
@@ -18,7 +18,7 @@ record CpuTimes(Duration application, Duration database, Duration server) {
    */
   static CpuTimes now(ProcessHandle database, ServerProcess server) {
     return new CpuTimes(
-        Processes.ownCpuTime(),
+        BenchmarkProcesses.ownCpuTime(),
         database
             .descendants()
             .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))

@@ -20,10 +20,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * messages to the same server in alternating rounds, on the same number of connections, each of
  * which waits for its response.
  */
-record ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol protocol) {
+final class ProtocolBenchmark {
 
   private static final int WARM_UP_ROUNDS = 5;
   private static final int QUEUES = 8;
+
+  private final BenchmarkSetup setup;
+  private final ComparedProtocol protocol;
+
+  ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol protocol) {
+    this.setup = setup;
+    this.protocol = protocol;
+  }
 
   /** The protocol that is compared with the remoting protocol. */
   enum ComparedProtocol {

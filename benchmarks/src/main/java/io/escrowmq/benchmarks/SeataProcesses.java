@@ -2,7 +2,7 @@ package io.escrowmq.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.benchmarks.harness.Processes;
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
   SeataProcesses(Path folder, String database) throws IOException, InterruptedException {
     this.folder = Files.createDirectories(folder);
     Path home = Path.of(System.getProperty("escrowmq.seata"));
-    int port = Processes.freePort();
+    int port = BenchmarkProcesses.freePort();
     ProcessBuilder command =
         java(
             "-cp",
@@ -45,7 +45,7 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
             "-p",
             Integer.toString(port));
     server =
-        Processes.startServer(
+        BenchmarkProcesses.startServer(
             command, folder.resolve("server.log"), "seata server started", START_TIMEOUT);
     application =
         java(
@@ -64,7 +64,7 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
   }
 
   private ProcessBuilder java(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(Processes.jdkTool("java")));
+    List<String> command = new ArrayList<>(List.of(BenchmarkProcesses.jdkTool("java")));
     command.addAll(ServerFlags.broker());
     command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
     command.addAll(List.of(arguments));

@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.ThrowingRunnable;
@@ -90,10 +90,10 @@ record SpringBenchmark(BenchmarkSetup setup) {
   }
 
   private static double microseconds(ThrowingRunnable sender) throws Exception {
-    Duration before = Processes.ownCpuTime();
+    Duration before = BenchmarkProcesses.ownCpuTime();
     for (int i = 0; i < SENDS; i++) {
       sender.run();
     }
-    return Processes.ownCpuTime().minus(before).toNanos() / 1e3 / SENDS;
+    return BenchmarkProcesses.ownCpuTime().minus(before).toNanos() / 1e3 / SENDS;
   }
 }

@@ -17,7 +17,13 @@ import java.util.Optional;
  * Creates the entries of the {@link TransactionQueryService} from holds and audit records. Blocks.
  * Thread-safe.
  */
-record TransactionEntryFactory(Storage storage) {
+final class TransactionEntryFactory {
+
+  private final Storage storage;
+
+  TransactionEntryFactory(Storage storage) {
+    this.storage = storage;
+  }
 
   /**
    * Returns the offset of the message that a decision made visible; -1 if it is unknown or the

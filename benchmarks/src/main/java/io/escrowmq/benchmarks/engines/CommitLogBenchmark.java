@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks.engines;
 
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.LoadResult;
-import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
@@ -104,7 +104,7 @@ public record CommitLogBenchmark(BenchmarkSetup setup) {
     Path crashed = fresh();
     Process child =
         new ProcessBuilder(
-                Processes.jdkTool("java"),
+                BenchmarkProcesses.jdkTool("java"),
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -39,7 +39,7 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
   /** Runs a diagnostic command in another JVM and returns the command's output. */
   public static String jcmd(long pid, String command) throws IOException, InterruptedException {
     Process jcmd =
-        new ProcessBuilder(Processes.jdkTool("jcmd"), Long.toString(pid), command)
+        new ProcessBuilder(BenchmarkProcesses.jdkTool("jcmd"), Long.toString(pid), command)
             .redirectErrorStream(true)
             .start();
     String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

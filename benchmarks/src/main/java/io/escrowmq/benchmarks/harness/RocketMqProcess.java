@@ -60,8 +60,8 @@ public final class RocketMqProcess implements AutoCloseable {
       throws Exception {
     this.jars = jars;
     this.home = Files.createDirectories(home);
-    this.nameServerPort = Processes.freePort();
-    this.grpcPort = Processes.freePort();
+    this.nameServerPort = BenchmarkProcesses.freePort();
+    this.grpcPort = BenchmarkProcesses.freePort();
     Path nameServer = home.resolve("namesrv.properties");
     Files.writeString(nameServer, "listenPort=" + nameServerPort + "\n");
     start(
@@ -69,7 +69,7 @@ public final class RocketMqProcess implements AutoCloseable {
         List.of("-Xmx256m"),
         List.of("-c", nameServer.toString()));
     awaitPort(nameServerPort);
-    int port = Processes.freePort();
+    int port = BenchmarkProcesses.freePort();
     Path broker = home.resolve("broker.properties");
     Files.writeString(
         broker,
@@ -117,7 +117,7 @@ public final class RocketMqProcess implements AutoCloseable {
           "remotingListenPort": %s
         }
         """
-            .formatted(grpcPort, Processes.freePort()));
+            .formatted(grpcPort, BenchmarkProcesses.freePort()));
     List<String> all = new ArrayList<>(flags);
     all.add("-Drmq.logback.configurationFile=rmq.proxy.logback.xml");
     start(
@@ -165,7 +165,7 @@ public final class RocketMqProcess implements AutoCloseable {
   private void start(String mainClass, List<String> flags, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Processes.jdkTool("java"));
+    command.add(BenchmarkProcesses.jdkTool("java"));
     command.addAll(MODULE_ACCESS_FLAGS);
     command.addAll(flags);
     command.add("-Drocketmq.home.dir=" + home);

@@ -21,7 +21,7 @@ public final class ServerGroup {
   public static List<ServerProcess> start(
       Path jar, Path home, List<String> flags, List<List<String>> settings)
       throws InterruptedException {
-    Path java = Path.of(Processes.jdkTool("java"));
+    Path java = Path.of(BenchmarkProcesses.jdkTool("java"));
     List<ServerProcess> servers = new ArrayList<>();
     try {
       for (List<String> own : settings) {

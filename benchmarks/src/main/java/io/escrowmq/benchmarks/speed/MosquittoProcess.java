@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.speed;
 
-import io.escrowmq.benchmarks.harness.Processes;
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +18,8 @@ final class MosquittoProcess implements AutoCloseable {
 
   /** Starts the broker and waits until it listens. Its settings and log go into the directory. */
   MosquittoProcess(Path program, Path directory) throws IOException, InterruptedException {
-    this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Processes.freePort());
+    this.address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), BenchmarkProcesses.freePort());
     Path settings =
         Files.writeString(
             directory.resolve("mosquitto.conf"),
@@ -30,7 +31,7 @@ final class MosquittoProcess implements AutoCloseable {
                 .formatted(address.getPort(), address.getAddress().getHostAddress()));
     ProcessBuilder command = new ProcessBuilder(program.toString(), "-c", settings.toString());
     this.process =
-        Processes.startServer(
+        BenchmarkProcesses.startServer(
             command, directory.resolve("mosquitto.log"), " running", START_TIMEOUT);
   }
 

@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.speed;
 
-import io.escrowmq.benchmarks.harness.Processes;
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,9 +39,9 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
     }
     return new ResourceUsage(
         serverNanos(),
-        Processes.cpuNanos(servers.getFirst()),
+        BenchmarkProcesses.cpuNanos(servers.getFirst()),
         compilerNanos,
-        Processes.cpuNanos(ProcessHandle.current()),
+        BenchmarkProcesses.cpuNanos(ProcessHandle.current()),
         deviceBytes(SECTORS_WRITTEN_FIELD),
         deviceBytes(SECTORS_READ_FIELD));
   }
@@ -61,7 +61,7 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
   }
 
   private long serverNanos() {
-    return servers.stream().mapToLong(Processes::cpuNanos).sum();
+    return servers.stream().mapToLong(BenchmarkProcesses::cpuNanos).sum();
   }
 
   private static long compilerNanos(ProcessHandle process) throws IOException {

@@ -1,7 +1,7 @@
 package io.escrowmq.benchmarks.streams;
 
+import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import java.io.IOException;
@@ -429,8 +429,8 @@ final class StreamsMeasurements {
   private TimeUsage spent(ApplicationProcess application) {
     return new TimeUsage(
         System.nanoTime(),
-        Processes.cpuNanos(application.handle()),
-        Processes.cpuNanos(side.server()),
-        Processes.cpuNanos(ProcessHandle.current()));
+        BenchmarkProcesses.cpuNanos(application.handle()),
+        BenchmarkProcesses.cpuNanos(side.server()),
+        BenchmarkProcesses.cpuNanos(ProcessHandle.current()));
   }
 }

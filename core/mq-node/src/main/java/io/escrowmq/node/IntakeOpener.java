@@ -13,7 +13,15 @@ import java.util.ServiceLoader;
  * Opens the configured intake (outbox) tables, and registers them with the broker, which moves
  * their rows into queues.
  */
-record IntakeOpener(NodeSettings settings, TimeSource time) {
+final class IntakeOpener {
+
+  private final NodeSettings settings;
+  private final TimeSource time;
+
+  IntakeOpener(NodeSettings settings, TimeSource time) {
+    this.settings = settings;
+    this.time = time;
+  }
 
   /**
    * Opens every configured table. Throws a {@link NodeStartException} if a table is misconfigured.

@@ -28,11 +28,7 @@ import java.util.Map;
  * Converts rows of an intake table into messages, with the same validation and encoding as for
  * messages that clients send.
  */
-public record IntakeRowConverter(
-    BrokerSettings settings,
-    TopicManager topicManager,
-    SendRequestEncoder encoder,
-    MessageAdmission admission) {
+public final class IntakeRowConverter {
 
   private static final String PRODUCER_GROUP = "escrowmq-intake";
 
@@ -41,6 +37,22 @@ public record IntakeRowConverter(
    * bits above them.
    */
   private static final int ID_BITS = 20;
+
+  private final BrokerSettings settings;
+  private final TopicManager topicManager;
+  private final SendRequestEncoder encoder;
+  private final MessageAdmission admission;
+
+  public IntakeRowConverter(
+      BrokerSettings settings,
+      TopicManager topicManager,
+      SendRequestEncoder encoder,
+      MessageAdmission admission) {
+    this.settings = settings;
+    this.topicManager = topicManager;
+    this.encoder = encoder;
+    this.admission = admission;
+  }
 
   /** An admitted row and the write that stores its message. */
   public record PlannedRow(IntakeRow row, AdmittedMessage.MessageWrite write) {}

@@ -28,17 +28,29 @@ import java.util.stream.IntStream;
  * can find the hold. An application may send the same message object twice; the second copy then
  * gets the next id, and a recall discards all of the first {@link #RECALLABLE_COPIES} copies.
  */
-public record DelayedMessageWriter(
-    MessageWriter messageWriter,
-    IdGenerator idGenerator,
-    DelayedDelivery delivery,
-    BrokerCounters counters) {
+public final class DelayedMessageWriter {
 
   /**
    * The number of holds of one message whose ids are derived from the message, and can therefore be
    * recalled or traced. Further holds of that message get random ids.
    */
   public static final int RECALLABLE_COPIES = 8;
+
+  private final MessageWriter messageWriter;
+  private final IdGenerator idGenerator;
+  private final DelayedDelivery delivery;
+  private final BrokerCounters counters;
+
+  public DelayedMessageWriter(
+      MessageWriter messageWriter,
+      IdGenerator idGenerator,
+      DelayedDelivery delivery,
+      BrokerCounters counters) {
+    this.messageWriter = messageWriter;
+    this.idGenerator = idGenerator;
+    this.delivery = delivery;
+    this.counters = counters;
+  }
 
   /**
    * Holds the message under an id derived from its unique key, and writes the audit record if there

@@ -38,12 +38,26 @@ import java.util.concurrent.CompletionStage;
  * delivery time is only held, under a different kind of id; otherwise an undelayed message with the
  * same key would release it early.
  */
-public record IdempotentMessageWriter(
-    MessageAdmission admission,
-    BrokerRuntime runtime,
-    MessageWriter messageWriter,
-    DelayedMessageWriter delayed,
-    BrokerCounters counters) {
+public final class IdempotentMessageWriter {
+
+  private final MessageAdmission admission;
+  private final BrokerRuntime runtime;
+  private final MessageWriter messageWriter;
+  private final DelayedMessageWriter delayed;
+  private final BrokerCounters counters;
+
+  public IdempotentMessageWriter(
+      MessageAdmission admission,
+      BrokerRuntime runtime,
+      MessageWriter messageWriter,
+      DelayedMessageWriter delayed,
+      BrokerCounters counters) {
+    this.admission = admission;
+    this.runtime = runtime;
+    this.messageWriter = messageWriter;
+    this.delayed = delayed;
+    this.counters = counters;
+  }
 
   /** Admits a message and stores it, unless a message with the same key is already stored. */
   public CompletionStage<SentOnce> send(SendRequest request, SendKey key, SendOrigin origin) {

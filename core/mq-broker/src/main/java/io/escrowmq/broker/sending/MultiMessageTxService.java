@@ -18,12 +18,23 @@ import java.util.concurrent.CompletionStage;
  * The entry point of multi-message transactions. Validates and encodes the messages that are added,
  * and forwards all requests to the coordinator. Non-blocking.
  */
-record MultiMessageTxService(
-    MultiMessageCoordinator transactions,
-    MessageAdmission admission,
-    BrokerAdmissionControl admissionControl,
-    BrokerCounters counters)
-    implements JointServices {
+final class MultiMessageTxService implements JointServices {
+
+  private final MultiMessageCoordinator transactions;
+  private final MessageAdmission admission;
+  private final BrokerAdmissionControl admissionControl;
+  private final BrokerCounters counters;
+
+  MultiMessageTxService(
+      MultiMessageCoordinator transactions,
+      MessageAdmission admission,
+      BrokerAdmissionControl admissionControl,
+      BrokerCounters counters) {
+    this.transactions = transactions;
+    this.admission = admission;
+    this.admissionControl = admissionControl;
+    this.counters = counters;
+  }
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {

@@ -20,14 +20,26 @@ import java.util.concurrent.CompletionStage;
  * Forwards the replies of request-reply calls to the requesting client. A reply is useful only to a
  * caller that is still waiting, so it is not stored. Non-blocking.
  */
-public record ReplyForwarder(
-    ClientRegistry clientRegistry,
-    SendRequestEncoder encoder,
-    TimeSource time,
-    Authority authority) {
+public final class ReplyForwarder {
 
   /** The time at which the server forwarded the reply (source: Apache RocketMQ 4.6+). */
   private static final String PUSH_TIME = "PUSH_REPLY_TIME";
+
+  private final ClientRegistry clientRegistry;
+  private final SendRequestEncoder encoder;
+  private final TimeSource time;
+  private final Authority authority;
+
+  public ReplyForwarder(
+      ClientRegistry clientRegistry,
+      SendRequestEncoder encoder,
+      TimeSource time,
+      Authority authority) {
+    this.clientRegistry = clientRegistry;
+    this.encoder = encoder;
+    this.time = time;
+    this.authority = authority;
+  }
 
   public CompletionStage<SendReceipt> forward(SendRequest request) {
     String text = request.propertiesText();

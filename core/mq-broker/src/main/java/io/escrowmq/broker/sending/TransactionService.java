@@ -28,12 +28,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards half messages and transaction decisions to the coordinator. Non-blocking. */
-public record TransactionService(
-    TransactionCoordinator coordinator,
-    BrokerAdmissionControl admissionControl,
-    ExternalCheckChannel checks,
-    AckLatencyHistogram ackLatency)
-    implements TransactionServices {
+public final class TransactionService implements TransactionServices {
+
+  private final TransactionCoordinator coordinator;
+  private final BrokerAdmissionControl admissionControl;
+  private final ExternalCheckChannel checks;
+  private final AckLatencyHistogram ackLatency;
+
+  public TransactionService(
+      TransactionCoordinator coordinator,
+      BrokerAdmissionControl admissionControl,
+      ExternalCheckChannel checks,
+      AckLatencyHistogram ackLatency) {
+    this.coordinator = coordinator;
+    this.admissionControl = admissionControl;
+    this.checks = checks;
+    this.ackLatency = ackLatency;
+  }
 
   /** Holds the message until its transaction is decided. */
   public CompletionStage<SendReceipt> prepare(AdmittedMessage half) {

@@ -6,16 +6,23 @@ import io.escrowmq.spi.protocol.SendRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/**
- * Multi-message transactions under one of a broker's names, with translated queue numbers.
- *
- * @param toInternal translates a send request for the underlying broker
- */
-record NamedMultiMessageTx(
-    BrokerServices broker,
-    QueueNumberMapping queueNumberMapping,
-    UnaryOperator<SendRequest> toInternal)
-    implements JointServices {
+/** Multi-message transactions under one of a broker's names, with translated queue numbers. */
+final class NamedMultiMessageTx implements JointServices {
+
+  private final BrokerServices broker;
+  private final QueueNumberMapping queueNumberMapping;
+
+  /** Translates a send request for the underlying broker. */
+  private final UnaryOperator<SendRequest> toInternal;
+
+  NamedMultiMessageTx(
+      BrokerServices broker,
+      QueueNumberMapping queueNumberMapping,
+      UnaryOperator<SendRequest> toInternal) {
+    this.broker = broker;
+    this.queueNumberMapping = queueNumberMapping;
+    this.toInternal = toInternal;
+  }
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {

@@ -10,7 +10,15 @@ import java.util.List;
  * The routes of a broker with several broker names. A topic's route lists every name, even one that
  * has no queue of the topic, because admin tools query all names.
  */
-record NamedRoutes(BrokerServices broker, List<Routes> byName) implements Routes {
+final class NamedRoutes implements Routes {
+
+  private final BrokerServices broker;
+  private final List<Routes> byName;
+
+  NamedRoutes(BrokerServices broker, List<Routes> byName) {
+    this.broker = broker;
+    this.byName = byName;
+  }
 
   @Override
   public List<Route> of(String topic) {

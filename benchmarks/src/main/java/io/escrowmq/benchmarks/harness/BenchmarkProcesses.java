@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Starts and observes the processes of a benchmark. */
-public final class Processes {
-  private Processes() {}
+public final class BenchmarkProcesses {
+  private BenchmarkProcesses() {}
 
   /** Returns the path of a program of this JDK, such as {@code java} or {@code jcmd}. */
   public static String jdkTool(String name) {
