@@ -3,8 +3,6 @@ package io.escrowmq.migration;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Message;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -161,28 +159,11 @@ final class SourceCluster implements AutoCloseable {
                     broker.address(), header, timeout(), CommunicationMode.SYNC, null));
     boolean found = result.getPullStatus() == PullStatus.FOUND;
     return new Page(
-        found ? split(((PullResultExt) result).getMessageBinary(), queue) : List.of(),
+        found
+            ? PullResponseDecoder.decode(((PullResultExt) result).getMessageBinary(), queue)
+            : List.of(),
         result.getMinOffset(),
         result.getMaxOffset());
-  }
-
-  private static List<Message> split(byte[] records, SourceQueue queue) {
-    List<Message> messages = new ArrayList<>();
-    ByteBuffer rest = ByteBuffer.wrap(records);
-    while (rest.remaining() > Integer.BYTES) {
-      int size = rest.getInt(rest.position());
-      if (size < Integer.BYTES || size > rest.remaining()) {
-        throw new CliException(
-            ExitCode.FAILED,
-            "a pull of " + queue + " returned a record with the invalid size of " + size + " bytes",
-            "Check the source's store, or exclude the topic with --topics '!"
-                + queue.topic()
-                + "'.");
-      }
-      messages.add(Message.wrap(rest.slice(rest.position(), size)));
-      rest.position(rest.position() + size);
-    }
-    return messages;
   }
 
   /** Sends a request for which the client has no method. */

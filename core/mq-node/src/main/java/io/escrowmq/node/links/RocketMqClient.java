@@ -72,16 +72,25 @@ record RocketMqClient(LinkConnection connection, String broker) {
     return new PulledPage(List.of(), Math.max(offset, response.number("minOffset")), end);
   }
 
-  private static List<Message> split(ByteBuffer records, long firstOffset) {
+  /** Splits a pull response. RocketMQ does not verify checksums when it serves a pull. */
+  static List<Message> split(ByteBuffer records, long firstOffset) {
     List<Message> messages = new ArrayList<>();
-    for (long next = firstOffset;
-        records.hasRemaining();
-        next = messages.getLast().queueOffset() + 1) {
-      messages.add(
-          Message.wrap(ClientFrameCodec.take(records, records.getInt(records.position()))));
-      if (messages.getLast().queueOffset() < next) {
+    long next = firstOffset;
+    while (records.hasRemaining()) {
+      Message message =
+          Message.wrap(ClientFrameCodec.take(records, records.getInt(records.position())));
+      if (message.queueOffset() < next) {
         throw new IllegalArgumentException("RocketMQ returned offsets out of order");
       }
+      if (message.bodyCrc() != Message.crcOf(message.body())) {
+        throw new BrokerException(
+            ErrorCode.MESSAGE_ILLEGAL,
+            "the body at offset %s in RocketMQ does not match its checksum"
+                .formatted(message.queueOffset()),
+            "Restore the RocketMQ broker's store from a replica, or consume the rest of this queue in the old cluster.");
+      }
+      messages.add(message);
+      next = message.queueOffset() + 1;
     }
     return messages;
   }
