@@ -10,6 +10,7 @@ import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.quotas.QuotaCommand;
 import io.escrowmq.commandline.sql.SqlCommand;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
@@ -22,39 +23,40 @@ import picocli.CommandLine.ScopeType;
     name = "mq",
     description = "Operates a running EscrowMQ server.",
     mixinStandardHelpOptions = true,
-    scope = ScopeType.INHERIT,
-    subcommands = {
-      TopicCommand.class,
-      MessageCommand.class,
-      DeadLetterCommand.class,
-      GroupCommand.class,
-      TransactionCommand.class,
-      TransactionRulesCommand.class,
-      SagaCommand.class,
-      StreamsCommand.class,
-      SqlCommand.class,
-      DeviceCommand.class,
-      LinkCommand.class,
-      ClusterCommand.class,
-      LoginCommand.class,
-      LogoutCommand.class,
-      UserCommand.class,
-      AclCommand.class,
-      QuotaCommand.class,
-      AuditCommand.class,
-      StorageCommand.class,
-      ArchiveCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      ApplicationTableCommands.IntakeCommand.class,
-      ApplicationTableCommands.InboxCommand.class,
-      ApplicationTableCommands.JournalCommand.class,
-      ConfigCommand.class,
-      ContextCommand.class,
-      CompletionCommand.class,
-      DoctorCommand.class
-    })
+    scope = ScopeType.INHERIT)
 public final class Cli extends ParentCommand implements CommandEnvironment.Provider {
+
+  private static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          TopicCommand.class,
+          MessageCommand.class,
+          DeadLetterCommand.class,
+          GroupCommand.class,
+          TransactionCommand.class,
+          TransactionRulesCommand.class,
+          SagaCommand.class,
+          StreamsCommand.class,
+          SqlCommand.class,
+          DeviceCommand.class,
+          LinkCommand.class,
+          ClusterCommand.class,
+          LoginCommand.class,
+          LogoutCommand.class,
+          UserCommand.class,
+          AclCommand.class,
+          QuotaCommand.class,
+          AuditCommand.class,
+          StorageCommand.class,
+          ArchiveCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          ApplicationTableCommands.IntakeCommand.class,
+          ApplicationTableCommands.InboxCommand.class,
+          ApplicationTableCommands.JournalCommand.class,
+          ConfigCommand.class,
+          ContextCommand.class,
+          CompletionCommand.class,
+          DoctorCommand.class);
 
   private final CommandEnvironment environment;
 
@@ -76,6 +78,22 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
     return environment;
   }
 
+  /**
+   * Returns a parser for the arguments. If the first argument names a subcommand, the parser has
+   * only that subcommand, because reading the annotations of all commands takes longer than running
+   * most commands. Otherwise, and for shell completion, the parser has all subcommands.
+   */
+  public CommandLine parser(String... args) {
+    List<Class<?>> named =
+        SUBCOMMANDS.stream()
+            .filter(type -> args.length > 0 && type != CompletionCommand.class)
+            .filter(type -> type.getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+    CommandLine parser = new CommandLine(this);
+    (named.isEmpty() ? SUBCOMMANDS : named).forEach(parser::addSubcommand);
+    return parser;
+  }
+
   /** Runs a command as the main task of this process and returns its exit code. */
   public static int run(String... args) {
     // Set before anything logs, so that engine logs do not mix with the command's output.
@@ -94,7 +112,7 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
   /** Runs any command with this tool's exit codes and error reporting. */
   public static int run(Object command, PrintWriter out, PrintWriter err, String... args) {
     try {
-      CommandLine line = new CommandLine(command);
+      CommandLine line = command instanceof Cli root ? root.parser(args) : new CommandLine(command);
       line.setOut(out);
       line.setErr(err);
       line.setCaseInsensitiveEnumValuesAllowed(true);

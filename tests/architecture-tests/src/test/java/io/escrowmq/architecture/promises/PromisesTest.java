@@ -58,7 +58,7 @@ final class PromisesTest {
   @Test
   void commandsAndTheirOptions() throws Exception {
     Collection<String> found = new TreeSet<>();
-    add(found, "mq", new CommandLine(Cli.class));
+    add(found, "mq", new Cli().parser());
     add(found, "mq migrate", new CommandLine(migrate()));
     add(found, "mq storage check", new CommandLine(storageCheck()));
     found.addAll(script());
@@ -76,7 +76,7 @@ final class PromisesTest {
             .results()
             .flatMap(found -> Stream.of(found.group(1).split("\\|", -1)))
             .toList();
-    assertThat(cases).containsAll(new CommandLine(Cli.class).getSubcommands().keySet());
+    assertThat(cases).containsAll(new Cli().parser().getSubcommands().keySet());
   }
 
   /** The command of a module whose class path cannot be this one's. */

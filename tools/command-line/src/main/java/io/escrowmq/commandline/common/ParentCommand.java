@@ -14,8 +14,10 @@ public abstract class ParentCommand implements Runnable {
   public final void run() {
     throw usageError(
         spec.parent() == null
-            ? "Which command?"
-            : "What to do: " + String.join(", ", spec.subcommands().keySet()) + "?");
+            ? "Missing command."
+            : "Missing subcommand. Use one of: "
+                + String.join(", ", spec.subcommands().keySet())
+                + ".");
   }
 
   /** Returns the output for commands that do not contact a server. */
