@@ -77,7 +77,7 @@ public final class SpeedBenchmark {
     if (options.parts().contains("backlog")) {
       BacklogBenchmark.requireDiskSpace(setup.directory(), options);
     }
-    try (ServerRegistry sides = new ServerRegistry(setup, options)) {
+    try (BenchmarkServerPool sides = new BenchmarkServerPool(setup, options)) {
       MeasurementRunner runner = new MeasurementRunner(options, setup.directory());
       SpeedRun run = new SpeedRun(setup, options, sides, runner);
       List<String> failed = new ArrayList<>();

@@ -9,7 +9,10 @@ import java.util.List;
  * share.
  */
 record SpeedRun(
-    BenchmarkSetup setup, SpeedOptions options, ServerRegistry sides, MeasurementRunner runner) {
+    BenchmarkSetup setup,
+    SpeedOptions options,
+    BenchmarkServerPool sides,
+    MeasurementRunner runner) {
 
   /**
    * Returns EscrowMQ's maximum send rate in messages per second: the value of {@code --top-rate},

@@ -38,18 +38,18 @@ record MemberState(
       String address,
       long end,
       ReplicaKind replicaKind,
-      LeaderFitness fitness) {
+      LeaderFitnessReport fitness) {
 
     /** Creates the status of a member with a store. */
     ShardStatus(int shard, long epoch, String address, long end) {
-      this(shard, epoch, address, end, ReplicaKind.STORE, LeaderFitness.GOOD);
+      this(shard, epoch, address, end, ReplicaKind.STORE, LeaderFitnessReport.GOOD);
     }
 
     private ShardStatus with(ReplicaKind kept) {
       return new ShardStatus(shard, epoch, address, end, kept, fitness);
     }
 
-    private ShardStatus with(LeaderFitness reported) {
+    private ShardStatus with(LeaderFitnessReport reported) {
       return new ShardStatus(shard, epoch, address, end, replicaKind, reported);
     }
   }
@@ -159,7 +159,7 @@ record MemberState(
       shards.replaceAll(shard -> shard.with(ReplicaKind.decode(in.uint8())));
     }
     if (in.hasMore()) {
-      shards.replaceAll(shard -> shard.with(LeaderFitness.read(in)));
+      shards.replaceAll(shard -> shard.with(LeaderFitnessReport.read(in)));
     }
     FormatReport format =
         in.hasMore() ? new FormatReport(in.uint8(), in.uint8(), in.uint8()) : FormatReport.FIRST;

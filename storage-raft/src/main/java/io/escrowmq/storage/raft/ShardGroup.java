@@ -154,8 +154,8 @@ final class ShardGroup implements AutoCloseable {
     return member().flatMap(ShardMember::diskFull);
   }
 
-  LeaderFitness fitness() {
-    return member().map(ShardMember::fitness).orElse(LeaderFitness.GOOD);
+  LeaderFitnessReport fitness() {
+    return member().map(ShardMember::fitness).orElse(LeaderFitnessReport.GOOD);
   }
 
   byte[] handle(MemberCall call) throws IOException {

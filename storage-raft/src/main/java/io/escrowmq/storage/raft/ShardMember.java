@@ -33,7 +33,7 @@ final class ShardMember implements OpenMember {
   private final ElectionTimeoutTuner electionTuner;
   private final VoterManager voterManager;
   private final FollowerConnections connections;
-  private final LeaderFitness.Monitor fitness;
+  private final LeaderFitnessReport.Monitor fitness;
   private final CheckpointScheduler checkpointScheduler;
   private volatile boolean closing;
 
@@ -44,7 +44,7 @@ final class ShardMember implements OpenMember {
       ShardStateMachine machine,
       ElectionTimeoutTuner electionTuner,
       TimeSource clock) {
-    this.fitness = new LeaderFitness.Monitor(electionTuner.syncs(), clock);
+    this.fitness = new LeaderFitnessReport.Monitor(electionTuner.syncs(), clock);
     this.checkpointScheduler = new CheckpointScheduler(settings, node, clock);
     this.settings = settings;
     this.electionTuner = electionTuner;
@@ -122,7 +122,7 @@ final class ShardMember implements OpenMember {
     return store.diskFull();
   }
 
-  LeaderFitness fitness() {
+  LeaderFitnessReport fitness() {
     return fitness.current();
   }
 

@@ -47,7 +47,7 @@ final class SuccessorSelector {
   /** By shard, the time since which another member has been a fitter leader. */
   private final Map<Integer, Long> worseSince = new ConcurrentHashMap<>();
 
-  private record Candidate(PeerId member, LeaderFitness fitness) {}
+  private record Candidate(PeerId member, LeaderFitnessReport fitness) {}
 
   SuccessorSelector(
       MemberHeartbeats memberHeartbeats,
@@ -78,7 +78,7 @@ final class SuccessorSelector {
   /** Whether this member rejects messages or has a slow disk, and another member is fitter. */
   private boolean hasFitterMember(ShardGroup group) {
     int shard = group.settings().shard();
-    LeaderFitness own = group.fitness();
+    LeaderFitnessReport own = group.fitness();
     Optional<PeerId> better =
         own.mayBeWorse()
             ? candidates(group, Duration.ZERO)

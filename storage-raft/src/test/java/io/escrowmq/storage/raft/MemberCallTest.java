@@ -38,7 +38,7 @@ final class MemberCallTest {
                         "",
                         5,
                         MemberState.ReplicaKind.LOG_WITH_GAP,
-                        new LeaderFitness("its disk is full", false, 12))),
+                        new LeaderFitnessReport("its disk is full", false, 12))),
                 List.of(
                     new MemberState.LedShard(
                         0, 7, List.of(new MemberState.Follower("b:9870", true, true, 12, 500)))),
@@ -103,7 +103,9 @@ final class MemberCallTest {
     byte[] old = Arrays.copyOf(call.encode(), fourthVersionLength(call));
     MemberState state = ((MemberCall.Heartbeat) MemberCall.decode(old)).state();
     assertThat(state.isWitness()).isTrue();
-    assertThat(state.shards()).extracting(it -> it.fitness()).containsOnly(LeaderFitness.GOOD);
+    assertThat(state.shards())
+        .extracting(it -> it.fitness())
+        .containsOnly(LeaderFitnessReport.GOOD);
   }
 
   private static MemberCall.Heartbeat of(

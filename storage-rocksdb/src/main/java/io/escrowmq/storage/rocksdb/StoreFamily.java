@@ -11,7 +11,7 @@ enum StoreFamily {
    * The store's counters, the statistics of each bucket, and the number of holds by kind and topic.
    */
   STORE("default", false),
-  /** Queue heads by queue name. */
+  /** Each queue's id, offset range and current bucket, by queue name. */
   QUEUES("queues", true),
   /** The bucket of each offset range of a queue. */
   SPANS("spans", false),

@@ -49,7 +49,7 @@ final class AggregateTranslator implements OperatorTranslator {
     private final AggregateCalls calls;
 
     Aggregation(Aggregate aggregate, TranslationContext context) {
-      Optional<RelNode> deferred = DeferredWindows.inputOf(aggregate);
+      Optional<RelNode> deferred = DeferredWindowAssignment.inputOf(aggregate);
       ImmutableBitSet read = ImmutableBitSet.of(RelOptUtil.getAllFields(aggregate));
       Relation source =
           context.appendOnly(deferred.orElse(aggregate.getInput()), read, "an aggregate");

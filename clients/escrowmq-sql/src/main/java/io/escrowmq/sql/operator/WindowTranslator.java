@@ -14,7 +14,7 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless the
- * following aggregate assigns the windows itself; see {@code DeferredWindows}.
+ * following aggregate assigns the windows itself; see {@code DeferredWindowAssignment}.
  */
 final class WindowTranslator implements OperatorTranslator {
   @Override

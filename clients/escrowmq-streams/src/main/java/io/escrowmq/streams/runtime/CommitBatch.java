@@ -354,8 +354,8 @@ final class CommitBatch {
     }
 
     /**
-     * Returns the number of the message's results in this slice and all earlier slices, or 0 if
-     * this slice is the last.
+     * Returns how many of the message's results the next slice must skip, or 0 if no further slice
+     * is needed.
      */
     long sentResults() {
       return end;

@@ -43,10 +43,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return ops;
   }
 
-  /**
-   * Encodes a frame with a single record: retention's copy of a message body from an expiring
-   * segment.
-   */
+  /** Encodes a frame with one record that copies a message body out of an expiring segment. */
   public List<LogOp> encodeMove(LogOp move, Message body) {
     int recordAt = FrameLayout.recordsAt(1);
     int length = RecordType.MOVE_HELD.fixedBytes() + body.size();

@@ -8,12 +8,18 @@ import java.util.Arrays;
  * part of a record batch that lies in this block. One thread appends spans. Published spans never
  * change; moving a body replaces the whole block.
  *
- * <pre>per span: 0 body record position  8 message position, or the batch's first queue offset
- *           16 store time ms  24 size (int32)  28 entries of the batch, 0 for a single message (int16)
- *           30 offset of the message in its record (int16)</pre>
+ * <pre>
+ * byte  type   field of a span
+ *    0  int64  position of the body's record
+ *    8  int64  message position, or the batch's first queue offset
+ *   16  int64  store time in milliseconds
+ *   24  int32  size
+ *   28  int16  entries of the batch, 0 for a single message
+ *   30  int16  offset of the message in its record
+ * </pre>
  *
  * A block with one offset in each span is stored as its spans. Any other block is followed by the
- * end of each span (int16) and a version byte, so that its length is odd.
+ * end of each span (int16) and a version byte. The odd length distinguishes the two encodings.
  */
 final class IndexBlock {
 

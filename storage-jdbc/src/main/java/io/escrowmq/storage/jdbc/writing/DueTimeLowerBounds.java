@@ -76,8 +76,8 @@ public final class DueTimeLowerBounds {
   }
 
   /**
-   * The wake-up time at which a scan starts, and whether the scan's result may raise the bound. Of
-   * several concurrent scans, only the first may raise the bound.
+   * The lowest wake-up time that a scan reads, and whether the scan's result may raise that lower
+   * bound. Of several concurrent scans, only the first may raise the bound.
    */
   public record DueScan(long fromMs, boolean raises) {}
 }

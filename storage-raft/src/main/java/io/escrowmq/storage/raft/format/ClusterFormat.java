@@ -49,7 +49,10 @@ public final class ClusterFormat {
   /** Guarded by this object. */
   private boolean storeFailed;
 
-  /** The members that the last log line named as awaited. Guarded by this object. */
+  /**
+   * The members last logged as needing an upgrade, kept to avoid repeating that log line. Guarded
+   * by this object.
+   */
   private List<String> loggedAwaited = List.of();
 
   private ClusterFormat(Optional<Path> file, int required, int written) {

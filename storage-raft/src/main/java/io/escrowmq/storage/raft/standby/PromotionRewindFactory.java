@@ -23,7 +23,10 @@ public final class PromotionRewindFactory {
 
   private PromotionRewindFactory() {}
 
-  /** Returns a rewind in which each queue may have lost messages after its current end. */
+  /**
+   * Returns a rewind with each queue's current end offset. The rewind is marked as inexact, because
+   * the old cluster may have had later messages.
+   */
   public static StoreRewind of(MessageLog log, long nowMs) {
     SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
     long newestMs = 0;

@@ -13,10 +13,10 @@ import java.util.Optional;
  * messages, if any; whether it has rejected none in the last five minutes ({@code steady}); and its
  * typical sync time, or 0 if unknown.
  */
-record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
+record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
 
   /** No problem is known. */
-  static final LeaderFitness GOOD = new LeaderFitness("", true, 0);
+  static final LeaderFitnessReport GOOD = new LeaderFitnessReport("", true, 0);
 
   private static final int MAX_REASON_LENGTH = 300;
 
@@ -25,7 +25,7 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
 
   private static final int SLOWDOWN_FACTOR = 4;
 
-  LeaderFitness {
+  LeaderFitnessReport {
     refusalReason = refusalReason.substring(0, Math.min(refusalReason.length(), MAX_REASON_LENGTH));
   }
 
@@ -45,7 +45,7 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
    * Whether {@code other} accepts messages, while this member either rejects them or has slow syncs
    * that take over four times as long as those of {@code other}.
    */
-  boolean isWorseThan(LeaderFitness other) {
+  boolean isWorseThan(LeaderFitnessReport other) {
     return other.acceptsMessages()
         && (!acceptsMessages()
             || (syncMs > SLOW_MS && other.syncMs > 0 && syncMs > SLOWDOWN_FACTOR * other.syncMs));
@@ -56,7 +56,7 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
    * soon: this member has accepted messages for five minutes, and its syncs are not slow, or take
    * at most twice as long as those of {@code other}.
    */
-  boolean isSteadilyAsGoodAs(LeaderFitness other) {
+  boolean isSteadilyAsGoodAs(LeaderFitnessReport other) {
     return acceptsMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
   }
 
@@ -72,8 +72,8 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
     out.modifiedUtf8(refusalReason).bool(steady).int32(syncMs);
   }
 
-  static LeaderFitness read(ByteReader in) {
-    return new LeaderFitness(in.modifiedUtf8(), in.bool(), in.int32());
+  static LeaderFitnessReport read(ByteReader in) {
+    return new LeaderFitnessReport(in.modifiedUtf8(), in.bool(), in.int32());
   }
 
   /**
@@ -89,7 +89,7 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
     private final TimeSource clock;
     private boolean hasRefused;
     private long refusedNanos;
-    private volatile LeaderFitness current = LeaderFitness.GOOD;
+    private volatile LeaderFitnessReport current = LeaderFitnessReport.GOOD;
 
     Monitor(SyncLatencyTracker syncs, TimeSource clock) {
       this.syncs = syncs;
@@ -104,10 +104,10 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
       }
       boolean steady = !hasRefused || clock.nanos() - refusedNanos > STEADY_AFTER.toNanos();
       String refuses = reason.map(why -> String.valueOf(why.getMessage())).orElse("");
-      current = new LeaderFitness(refuses, steady, syncs.typicalMs());
+      current = new LeaderFitnessReport(refuses, steady, syncs.typicalMs());
     }
 
-    LeaderFitness current() {
+    LeaderFitnessReport current() {
       return current;
     }
   }

@@ -9,18 +9,18 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class LeaderFitnessTest {
+final class LeaderFitnessReportTest {
 
-  private static LeaderFitness slow(int syncMs) {
-    return new LeaderFitness("", true, syncMs);
+  private static LeaderFitnessReport slow(int syncMs) {
+    return new LeaderFitnessReport("", true, syncMs);
   }
 
   @Test
   void aShardLeavesAMemberThatRefusesMessagesButOnlyForOneThatTakesThem() {
-    LeaderFitness full = new LeaderFitness("the disk is full", false, 0);
-    assertThat(full.isWorseThan(LeaderFitness.GOOD)).isTrue();
+    LeaderFitnessReport full = new LeaderFitnessReport("the disk is full", false, 0);
+    assertThat(full.isWorseThan(LeaderFitnessReport.GOOD)).isTrue();
     assertThat(full.isWorseThan(full)).isFalse();
-    assertThat(LeaderFitness.GOOD.isWorseThan(full)).isFalse();
+    assertThat(LeaderFitnessReport.GOOD.isWorseThan(full)).isFalse();
   }
 
   @Test
@@ -28,23 +28,24 @@ final class LeaderFitnessTest {
     assertThat(slow(800).isWorseThan(slow(20))).isTrue();
     assertThat(slow(800).isWorseThan(slow(700))).isFalse();
     assertThat(slow(40).isWorseThan(slow(1))).isFalse();
-    assertThat(slow(800).isWorseThan(LeaderFitness.GOOD)).as("than an unknown one").isFalse();
+    assertThat(slow(800).isWorseThan(LeaderFitnessReport.GOOD)).as("than an unknown one").isFalse();
     assertThat(slow(800).isSteadilyAsGoodAs(slow(20))).isFalse();
   }
 
   @Test
   void aMemberThatWasFullGetsItsShardsBackOnlyWhenItHasHadRoomForLong() {
     ManualTimeSource clock = new ManualTimeSource();
-    LeaderFitness.Monitor monitor = new LeaderFitness.Monitor(new SyncLatencyTracker(clock), clock);
+    LeaderFitnessReport.Monitor monitor =
+        new LeaderFitnessReport.Monitor(new SyncLatencyTracker(clock), clock);
     monitor.update(Optional.of(new StorageException.Full("no room")));
     assertThat(monitor.current().acceptsMessages()).isFalse();
 
     monitor.update(Optional.empty());
     assertThat(monitor.current().acceptsMessages()).isTrue();
-    assertThat(monitor.current().isSteadilyAsGoodAs(LeaderFitness.GOOD)).isFalse();
+    assertThat(monitor.current().isSteadilyAsGoodAs(LeaderFitnessReport.GOOD)).isFalse();
 
     clock.advance(Duration.ofMinutes(6));
     monitor.update(Optional.empty());
-    assertThat(monitor.current().isSteadilyAsGoodAs(LeaderFitness.GOOD)).isTrue();
+    assertThat(monitor.current().isSteadilyAsGoodAs(LeaderFitnessReport.GOOD)).isTrue();
   }
 }

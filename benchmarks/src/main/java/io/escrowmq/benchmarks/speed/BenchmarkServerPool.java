@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Starts each compared server when a measurement first needs it, and keeps the server running so
  * that later measurements need no new warm-up. Not thread-safe.
  */
-final class ServerRegistry implements AutoCloseable {
+final class BenchmarkServerPool implements AutoCloseable {
 
   private static final long MAX_SEGMENT_BYTES = 256L << 20;
   private static final List<List<String>> ONE_SERVER = List.of(List.of());
@@ -40,7 +40,7 @@ final class ServerRegistry implements AutoCloseable {
     MeasuredBroker start(Path folder) throws Exception;
   }
 
-  ServerRegistry(BenchmarkSetup setup, SpeedOptions options) throws IOException {
+  BenchmarkServerPool(BenchmarkSetup setup, SpeedOptions options) throws IOException {
     this.setup = setup;
     this.options = options;
     this.home = Files.createDirectories(setup.folder("speed"));
@@ -223,7 +223,7 @@ final class ServerRegistry implements AutoCloseable {
   private static void stop(MeasuredBroker broker) throws IOException {
     broker.close();
     try (Stream<Path> files = Files.walk(broker.directory())) {
-      for (Path file : files.filter(ServerRegistry::isData).toList()) {
+      for (Path file : files.filter(BenchmarkServerPool::isData).toList()) {
         Files.delete(file);
       }
     }

@@ -24,17 +24,17 @@ import org.apache.calcite.util.ImmutableBitSet;
  * @param sources for each column of the aggregate's input, the column's index in the window
  *     function's result, or -1 if a projection computes the column
  */
-record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer> sources) {
+record DeferredWindowAssignment(RelNode input, WindowAssignment assignment, List<Integer> sources) {
   static Optional<RelNode> inputOf(Aggregate aggregate) {
     return find(aggregate.getInput())
         .filter(it -> it.canBeAssignedBy(aggregate))
-        .map(DeferredWindows::input);
+        .map(DeferredWindowAssignment::input);
   }
 
-  private static Optional<DeferredWindows> find(RelNode node) {
+  private static Optional<DeferredWindowAssignment> find(RelNode node) {
     if (node instanceof WindowAssignment assignment) {
       return Optional.of(
-          new DeferredWindows(
+          new DeferredWindowAssignment(
               assignment.defer(),
               assignment,
               ImmutableBitSet.range(node.getRowType().getFieldCount()).asList()));
@@ -61,8 +61,8 @@ record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer>
     return Optional.empty();
   }
 
-  private DeferredWindows below(RelNode parent, List<Integer> parentSources) {
-    return new DeferredWindows(
+  private DeferredWindowAssignment below(RelNode parent, List<Integer> parentSources) {
+    return new DeferredWindowAssignment(
         parent.copy(parent.getTraitSet(), List.of(input)), assignment, parentSources);
   }
 
