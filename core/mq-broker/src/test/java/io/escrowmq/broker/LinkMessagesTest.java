@@ -38,6 +38,7 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
@@ -318,6 +319,23 @@ final class LinkMessagesTest {
     shop.reportTo(centre);
     centre.copyTo(shop, SALES);
     assertThat(shop.bodies(SALES)).containsExactly("next");
+  }
+
+  @Test
+  void aMessageWithoutRoomForItsWaitingTimeStopsOnlyItsOwnQueue() {
+    String withExpiry = Base64.getEncoder().encodeToString(new byte[] {1, 0x10, 0});
+    String text = MessageProperties.append("", "EMQ_DEVICE", withExpiry);
+    String filler = "x".repeat(MessageFormat.MAX_PROPERTIES_BYTES - text.length() - 3);
+    QueueId queue = new QueueId(SALES, 0);
+    Message full =
+        SampleMessages.builder(queue, "large")
+            .propertiesText(MessageProperties.append(text, "f", filler))
+            .build();
+    get(shop.storage.write(WriteBatch.of(new Mutation.Append(queue, full))));
+    shop.send(Requests.to(SALES).queue(1).body("other"));
+    shop.copyTo(centre, SALES);
+    assertThat(centre.bodies(SALES)).containsExactly("other");
+    assertThat(centre.stoppedQueue(shop).stopReason()).contains("link skip");
   }
 
   /** Leaves no room for the property that the receiver adds. */

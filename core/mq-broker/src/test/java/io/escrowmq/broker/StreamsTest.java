@@ -456,6 +456,7 @@ final class StreamsTest {
         .singleElement()
         .satisfies(it -> {
           assertThat(it.property("shop")).contains("7");
+          assertThat(it.property("EMQ_DROPPED_PROPERTIES")).contains("note");
           assertThat(it.property("EMQ_STREAM_CAUSE")).contains(letter.cause());
         });
   }

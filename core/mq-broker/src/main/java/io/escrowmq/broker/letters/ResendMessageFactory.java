@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -58,7 +59,7 @@ record ResendMessageFactory(MessageLog log, TopicManager topicManager, SendReque
         .queue(queue)
         .storeHost(encoder.storeHost())
         .reconsumeTimes(0)
-        .propertiesText(text)
+        .propertiesText(PropertyTrimmer.trim(text, queue.topic()))
         .build();
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.Base64;
@@ -70,13 +71,16 @@ final class LinkProperties {
 
   /**
    * Adds the time that the message spent on this broker to the property with its total waiting
-   * time, from which the receiver computes the message's expiry.
+   * time, from which the receiver computes the message's expiry. Returns the properties unchanged
+   * if there is no room, so that the receiver decides about this one message.
    */
   static String withWaitingTime(String properties, long waitedMs) {
-    return MessageProperties.set(
-        properties,
-        PropertyNames.LINK_WAITED,
-        Long.toString(PropertyNames.waitedMs(properties) + Math.max(0, waitedMs)));
+    String text =
+        MessageProperties.set(
+            properties,
+            PropertyNames.LINK_WAITED,
+            Long.toString(PropertyNames.waitedMs(properties) + Math.max(0, waitedMs)));
+    return PropertyTrimmer.fits(text) ? text : properties;
   }
 
   static boolean isRetained(String properties) {

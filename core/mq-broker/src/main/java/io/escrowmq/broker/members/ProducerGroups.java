@@ -1,5 +1,6 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -186,14 +187,17 @@ public final class ProducerGroups implements CheckChannel {
   private Message asHalf(CheckRequest checkBack) {
     Message held = checkBack.message();
     int flags = held.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK;
+    String text =
+        MessageProperties.set(
+            MessageProperties.set(
+                held.propertiesText(), MessageProperties.TRANSACTION, Boolean.toString(true)),
+            MessageProperties.TRANSACTION_CHECK_TIMES,
+            Integer.toString(checkBack.attempt()));
+    // If there is no room, omit these two properties, because the producer's decision may depend on
+    // any of its own.
     return held.toBuilder()
         .systemFlag(flags | MessageFormat.FLAG_TRANSACTION_PREPARED)
-        .propertiesText(
-            MessageProperties.set(
-                MessageProperties.set(
-                    held.propertiesText(), MessageProperties.TRANSACTION, Boolean.toString(true)),
-                MessageProperties.TRANSACTION_CHECK_TIMES,
-                Integer.toString(checkBack.attempt())))
+        .propertiesText(PropertyTrimmer.fits(text) ? text : held.propertiesText())
         .build()
         .stamped(checkBack.handle().b(), checkBack.handle().a(), time.nowMs());
   }

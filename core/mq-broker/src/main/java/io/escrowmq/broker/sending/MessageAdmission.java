@@ -2,6 +2,7 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -15,6 +16,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
@@ -39,6 +41,12 @@ import java.util.function.Supplier;
 public final class MessageAdmission {
 
   private static final PropertyScan PLAIN = new PropertyScan("");
+
+  /**
+   * The length by which a consumer's own copy for its retry topic may exceed the limit of the
+   * properties. The consumer adds properties to a message that may be at the limit already.
+   */
+  private static final int MAX_RETRY_EXCESS_CHARS = 4_096;
 
   /**
    * A message whose properties contain one of these texts cannot be stored in a record batch. The
@@ -197,6 +205,9 @@ public final class MessageAdmission {
     }
     String key = scan.uniqueKey == null ? newUniqueKey.get() : scan.uniqueKey;
     String text = properties.of(withoutForgedSender(request.propertiesText(), origin), scan, key);
+    if (MessageOrigin.isRetry(topic.name())) {
+      text = PropertyTrimmer.trim(text, topic.name());
+    }
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
   }
 
@@ -340,7 +351,8 @@ public final class MessageAdmission {
           "the body has " + bodyBytes + " bytes, the limit is " + maxMessageBytes,
           "Split the message, or store the payload elsewhere and send a reference.");
     }
-    if (propertiesText.length() > MessageFormat.MAX_PROPERTIES_BYTES) {
+    int excess = MessageOrigin.isRetry(request.topic()) ? MAX_RETRY_EXCESS_CHARS : 0;
+    if (propertiesText.length() > MessageFormat.MAX_PROPERTIES_BYTES + excess) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           "the properties have "

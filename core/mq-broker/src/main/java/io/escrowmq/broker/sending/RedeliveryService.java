@@ -2,6 +2,7 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OffsetIds;
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -96,7 +97,8 @@ public record RedeliveryService(
                   asDeadLetter(
                       PropertyNames.withoutSender(owned.propertiesText()),
                       DeathReason.ATTEMPTS_USED_UP);
-              return appendDeadLetter(encoder.encodePlain(owned, queue, text));
+              return appendDeadLetter(
+                  encoder.encodePlain(owned, queue, PropertyTrimmer.trim(text, topic)));
             }));
   }
 
@@ -188,7 +190,7 @@ public record RedeliveryService(
         .storeHost(encoder.storeHost())
         .reconsumeTimes(original.reconsumeTimes() + 1)
         .preparedTransactionOffset(0)
-        .propertiesText(text)
+        .propertiesText(PropertyTrimmer.trim(text, topic))
         .build();
   }
 

@@ -1,12 +1,10 @@
 package io.escrowmq.broker.streams;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
-import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -15,10 +13,7 @@ import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -31,13 +26,6 @@ final class StreamDeadLetters {
 
   private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int MAX_TEXT_LENGTH = 2_000;
-
-  /**
-   * The maximum size of the failed message's properties that a dead letter keeps. Leaves room for
-   * the longest cause and for the message's origin.
-   */
-  private static final int MAX_KEPT_BYTES =
-      MessageFormat.MAX_PROPERTIES_BYTES - 4 * MAX_TEXT_LENGTH;
 
   private StreamDeadLetters() {}
 
@@ -52,7 +40,7 @@ final class StreamDeadLetters {
             ? original(dependencies, application, deadLetter)
             : fromRepartitionedEvent(application, deadLetter, from);
     String text =
-        MessageProperties.set(truncatedProperties(failed), CAUSE, checked(deadLetter.cause()));
+        MessageProperties.set(failed.propertiesText(), CAUSE, checked(deadLetter.cause()));
     if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
       text =
           MessageProperties.set(text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
@@ -62,7 +50,8 @@ final class StreamDeadLetters {
     }
     Message annotated =
         failed.toBuilder()
-            .propertiesText(text)
+            .propertiesText(
+                PropertyTrimmer.trim(text, MessageOrigin.deadLettersOf(application.name())))
             .build()
             .stamped(failed.queueOffset(), failed.position(), 0);
     Mutation.Append dead =
@@ -83,26 +72,6 @@ final class StreamDeadLetters {
         MessageProperties.append(dead.message().propertiesText(), MessageOrigin.MADE_OF, inputs);
     return new Mutation.Append(
         dead.queue(), dead.message().toBuilder().propertiesText(text).build());
-  }
-
-  /**
-   * Returns the message's properties, dropping the longest ones if the dead letter's own properties
-   * would not fit.
-   */
-  private static String truncatedProperties(Message failed) {
-    Map<String, String> properties =
-        new LinkedHashMap<>(MessageProperties.parse(failed.propertiesText()));
-    int bytes = failed.propertiesText().getBytes(UTF_8).length;
-    Comparator<Map.Entry<String, String>> longestFirst =
-        Comparator.comparingInt(it -> -it.getKey().length() - it.getValue().length());
-    for (Map.Entry<String, String> one :
-        Map.copyOf(properties).entrySet().stream().sorted(longestFirst).toList()) {
-      if (bytes > MAX_KEPT_BYTES) {
-        properties.remove(one.getKey());
-        bytes -= (one.getKey() + one.getValue()).getBytes(UTF_8).length + 2;
-      }
-    }
-    return MessageProperties.format(properties);
   }
 
   private static Message original(

@@ -35,7 +35,7 @@ public final class AttemptHistory {
 
   /**
    * Whether a property can be added without the risk of exceeding the size limit of the properties.
-   * The store would reject a larger retry, and the message would be lost.
+   * The broker would have to drop an application's property from a larger copy.
    */
   static boolean hasRoom(String propertiesText) {
     return propertiesText.length() <= MAX_PROPERTIES_CHARACTERS;
