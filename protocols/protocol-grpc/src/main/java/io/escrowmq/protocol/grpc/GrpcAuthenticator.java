@@ -91,16 +91,16 @@ final class GrpcAuthenticator {
   private Caller user(Metadata headers, InetSocketAddress from) {
     try {
       Principal user = GrpcSignatures.signer(node.context().services().authority(), headers);
-      return Caller.of(user, from.getAddress(), why -> report(from, why));
+      return Caller.of(user, from.getAddress(), why -> report(PeerFaultLog.Kind.ACCESS, from, why));
     } catch (CallException e) {
-      report(from, "" + e.getMessage());
+      report(PeerFaultLog.Kind.LOGIN, from, "" + e.getMessage());
       throw e;
     }
   }
 
-  private void report(InetSocketAddress from, String refusal) {
+  private void report(PeerFaultLog.Kind kind, InetSocketAddress from, String refusal) {
     node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
-    node.faults().report(PeerFaultLog.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
+    node.faults().report(kind, from, ForeignText.inOneLine(refusal));
   }
 
   private static InetSocketAddress peer(ServerCall<?, ?> call) {

@@ -146,7 +146,8 @@ final class RequestRouter {
     Optional<Caller> caller = Optional.empty();
     if (services.authority().enforced()) {
       Principal user = user(head, connection, services.authority());
-      Caller known = Caller.of(user, from.getAddress(), why -> report(from, why));
+      Caller known =
+          Caller.of(user, from.getAddress(), why -> report(PeerFaultLog.Kind.ACCESS, from, why));
       caller = Optional.of(known);
       services = services.as(known);
     }
@@ -195,6 +196,7 @@ final class RequestRouter {
       loginThrottle.refused(from.getAddress(), name);
     }
     report(
+        PeerFaultLog.Kind.LOGIN,
         from,
         name.isEmpty()
             ? "it sent no credentials"
@@ -209,9 +211,9 @@ final class RequestRouter {
         .with("WWW-Authenticate", "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"");
   }
 
-  private void report(InetSocketAddress from, String refusal) {
+  private void report(PeerFaultLog.Kind kind, InetSocketAddress from, String refusal) {
     node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
-    node.faults().report(PeerFaultLog.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
+    node.faults().report(kind, from, ForeignText.inOneLine(refusal));
   }
 
   /** Describes the first product in the User-Agent header, such as {@code curl/8.5.0}. */

@@ -315,15 +315,17 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     if (ended) {
       return;
     }
+    PeerFaultLog.Kind deniedKind =
+        connected == null ? PeerFaultLog.Kind.LOGIN : PeerFaultLog.Kind.ACCESS;
     PeerFaultLog.Kind kind =
         switch (mqttException.reasonCode()) {
-          case NOT_AUTHORIZED, BAD_LOGIN, CONNECTION_RATE_EXCEEDED -> PeerFaultLog.Kind.ACCESS;
+          case NOT_AUTHORIZED, BAD_LOGIN, CONNECTION_RATE_EXCEEDED -> deniedKind;
           case BUSY, QUOTA_EXCEEDED, UNAVAILABLE, UNSPECIFIED -> PeerFaultLog.Kind.LIMIT;
           default -> PeerFaultLog.Kind.MALFORMED;
         };
     if (kind == PeerFaultLog.Kind.MALFORMED) {
       mqttContext.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
-    } else if (kind == PeerFaultLog.Kind.ACCESS && connected == null) {
+    } else if (kind == PeerFaultLog.Kind.LOGIN) {
       mqttContext.traffic().count(TrafficMetric.LOGINS_REFUSED_TOTAL);
     }
     logFault(kind, mqttException.text());

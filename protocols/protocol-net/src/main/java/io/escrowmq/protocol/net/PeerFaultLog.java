@@ -22,7 +22,8 @@ public final class PeerFaultLog {
     MALFORMED("Connection", "closed", "malformed input"),
     TLS("Connection", "closed", "TLS"),
     LIMIT("Connection", "closed", "the connection limits"),
-    ACCESS("Request", "refused", "failed logins or missing permissions"),
+    LOGIN("Request", "refused", "failed logins"),
+    ACCESS("Request", "refused", "missing permissions"),
     REQUEST("Request", "refused", "invalid requests or limits");
 
     private final String subject;

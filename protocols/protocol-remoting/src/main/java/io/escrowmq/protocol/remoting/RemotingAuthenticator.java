@@ -64,7 +64,7 @@ final class RemotingAuthenticator {
       case Signer.Unknown unknown -> {
         String reason =
             ForeignText.inOneLine("request " + command.code() + " refused: " + unknown.reason());
-        reportDenial(reason);
+        reportDenial(PeerFaultLog.Kind.LOGIN, reason);
         yield Optional.of(RemotingResponse.error(ResponseCodes.NO_PERMISSION, reason));
       }
     };
@@ -73,15 +73,17 @@ final class RemotingAuthenticator {
   private void setCaller(Principal principal) {
     Caller last = caller;
     if (last == null || last.user().filter(known -> known == principal).isEmpty()) {
-      Caller current = Caller.of(principal, from.getAddress(), this::reportDenial);
+      Caller current =
+          Caller.of(
+              principal, from.getAddress(), why -> reportDenial(PeerFaultLog.Kind.ACCESS, why));
       dispatcher = node.dispatcher().as(current);
       caller = current;
     }
   }
 
-  private void reportDenial(String refusal) {
+  private void reportDenial(PeerFaultLog.Kind kind, String refusal) {
     node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
-    node.faults().report(PeerFaultLog.Kind.ACCESS, from, refusal);
+    node.faults().report(kind, from, refusal);
   }
 
   /**

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.protocol.remoting.WireClient.Received;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
@@ -20,6 +24,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Authentication and permissions of remoting requests. */
 final class AccessTest {
@@ -97,6 +102,27 @@ final class AccessTest {
     refused(client.call(310, changed, body));
     assertThat(fixture.broker.sent).isEmpty();
     assertThat(APP.call(client, 310, send("orders"), body).code()).isZero();
+  }
+
+  @Test
+  void aWrongSecretIsLoggedRightAfterAMissingPermission() throws IOException {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    Logger log = (Logger) LoggerFactory.getLogger(RemotingServer.class);
+    Level level = log.getLevel();
+    log.setLevel(Level.INFO);
+    lines.start();
+    log.addAppender(lines);
+    try {
+      assertThat(APP.call(client, 310, send("news"), new byte[1]).code()).isEqualTo(NO_PERMISSION);
+      refused(new Signed("app", "other").call(client, 310, send("orders"), new byte[1]));
+    } finally {
+      log.detachAppender(lines);
+      log.setLevel(level);
+    }
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anyMatch(it -> it.contains("Topic:news"))
+        .anyMatch(it -> it.contains("secret key"));
   }
 
   private static void refused(Received answer) {
