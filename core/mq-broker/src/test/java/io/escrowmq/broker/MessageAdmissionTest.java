@@ -24,20 +24,25 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
@@ -46,6 +51,7 @@ import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +77,13 @@ final class MessageAdmissionTest {
   private static final int READ_WRITE = TopicConfig.READ | TopicConfig.WRITE;
 
   private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
-  private BrokerFixture fixture = BrokerFixture.withDefaults();
+  private BrokerFixture fixture =
+      new BrokerFixture(
+          BrokerSettings.DEFAULT,
+          Set.of(
+              Capability.PUSH_NOTIFICATIONS,
+              Capability.RETENTION_GUARD,
+              Capability.RECORD_BATCHES));
 
   @AfterEach
   void close() {
@@ -117,6 +129,15 @@ final class MessageAdmissionTest {
             it -> toTopic(it, READ_WRITE, "TRANSACTION"),
             illegal,
             allBut(TRANSACTION)),
+        new Rule(
+            "compaction key",
+            it ->
+                toTopic(
+                    it,
+                    READ_WRITE,
+                    Map.of("cleanup.policy", "COMPACTION", "compaction.key", "KEYS")),
+            illegal,
+            allBut()),
         new Rule(
             "system topic",
             _ -> Requests.to("TBW102"),
@@ -168,6 +189,64 @@ final class MessageAdmissionTest {
     assertThat(messages(request.topic())).isEmpty();
   }
 
+  /** The paths that store several messages as one record batch, without admitting each singly. */
+  enum PackedPath {
+    BATCH_SEND(SendOrigin.BATCH),
+    RECORD_BATCH(SendOrigin.BATCH),
+    STREAM_OUTPUTS(STREAM);
+
+    private final SendOrigin origin;
+
+    PackedPath(SendOrigin origin) {
+      this.origin = origin;
+    }
+  }
+
+  static Stream<Arguments> everyRuleOnEveryPackedPath() {
+    return rules().stream()
+        .flatMap(rule ->
+            Stream.of(PackedPath.values())
+                .filter(it -> rule.origins().contains(it.origin))
+                // A record batch cannot hold a body of that size.
+                .filter(it -> it != PackedPath.RECORD_BATCH || !rule.name().equals("body size"))
+                .map(it -> Arguments.of(Named.of(rule.name(), rule), it)));
+  }
+
+  @ParameterizedTest(name = "{0} on {1}")
+  @MethodSource("everyRuleOnEveryPackedPath")
+  void aViolationInALaterEntryIsRefusedAndStoresNothing(Rule rule, PackedPath path) {
+    SendRequest request = rule.violation().apply(fixture).build();
+
+    assertThat(BrokerFixture.codeOf(() -> sendAsSecondEntry(path, request)))
+        .isEqualTo(rule.code().apply(path.origin));
+    assertThat(messages(request.topic())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void validEntriesAreStoredAsOneRecordBatch(PackedPath path) {
+    sendAsSecondEntry(path, toTopic(fixture, READ_WRITE, "NORMAL").build());
+
+    assertThat(fixture.storage.takeBatches())
+        .flatMap(WriteBatch::mutations)
+        .anyMatch(it ->
+            it instanceof Mutation.Append append
+                && RecordBatch.messageCount(append.message()) == 2);
+  }
+
+  private void sendAsSecondEntry(PackedPath path, SendRequest request) {
+    List<SendRequest> both =
+        List.of(Requests.to(request.topic()).property("KEYS", "k").body("valid").build(), request);
+    SendServices sending = fixture.broker.sending();
+    Object _ =
+        switch (path) {
+          case BATCH_SEND -> get(sending.sendBatch(batchOf(both)));
+          case RECORD_BATCH ->
+              get(sending.repeatable().sendRecordBatches(recordBatchOf(both), false));
+          case STREAM_OUTPUTS -> commitAsStreamOutputs(both);
+        };
+  }
+
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINK")
   void aMissingTopicIsCreatedAndTheBrokerAddsItsProperties(SendOrigin origin) {
@@ -213,7 +292,11 @@ final class MessageAdmissionTest {
   }
 
   private static Requests toTopic(BrokerFixture fixture, int permission, String type) {
-    Map<String, String> attributes = Map.of("message.type", type);
+    return toTopic(fixture, permission, Map.of("message.type", type));
+  }
+
+  private static Requests toTopic(
+      BrokerFixture fixture, int permission, Map<String, String> attributes) {
     fixture
         .broker
         .topics()
@@ -242,7 +325,7 @@ final class MessageAdmissionTest {
     Object _ =
         switch (origin) {
           case CLIENT -> fixture.send(request);
-          case BATCH -> get(broker.sending().sendBatch(batchOf(request)));
+          case BATCH -> get(broker.sending().sendBatch(batchOfOne(request)));
           case KEYED -> get(broker.sending().sendOnce(request, SendKey.of("key")));
           case TRANSACTION -> commitInTransaction(request);
           case DEVICE ->
@@ -251,15 +334,37 @@ final class MessageAdmissionTest {
                       .devices()
                       .publish(Caller.NOBODY, new DeviceSend(request, false, List.of())));
           case INTAKE -> enqueue(request);
-          case STREAM -> commitAsStreamOutput(request);
+          case STREAM -> commitAsStreamOutputs(List.of(request));
           case SAGA -> startSagaWithStep(request);
           case LINK -> throw new IllegalArgumentException("a link needs two brokers");
         };
   }
 
-  private static BatchSendRequest batchOf(SendRequest request) {
+  /** Gives each entry a unique key, because a batch is not packed otherwise. */
+  private static BatchSendRequest batchOf(List<SendRequest> requests) {
+    List<BatchSendRequest.Entry> entries = new ArrayList<>();
+    for (SendRequest request : requests) {
+      String text =
+          MessageProperties.append(
+              request.propertiesText(),
+              MessageProperties.UNIQUE_KEY,
+              "%032X".formatted(entries.size()));
+      entries.add(new BatchSendRequest.Entry(0, text, request.body()));
+    }
+    return new BatchSendRequest(requests.getFirst(), entries);
+  }
+
+  private static BatchSendRequest batchOfOne(SendRequest request) {
     return new BatchSendRequest(
         request, List.of(new BatchSendRequest.Entry(0, request.propertiesText(), request.body())));
+  }
+
+  private static SendRequest recordBatchOf(List<SendRequest> requests) {
+    RecordBatchBuilder builder = RecordBatchBuilder.withOwnIds(0);
+    for (BatchSendRequest.Entry entry : batchOf(requests).entries()) {
+      assertThat(builder.add(0, 0, entry.propertiesText(), entry.body())).isTrue();
+    }
+    return requests.getFirst().toBuilder().contents("", builder.build()).build();
   }
 
   private JointServices.Ended commitInTransaction(SendRequest request) {
@@ -274,12 +379,12 @@ final class MessageAdmissionTest {
             new JointServices.EndRequest(id, group, "", Decision.COMMIT, Optional.empty(), false)));
   }
 
-  private Commit.Verdict commitAsStreamOutput(SendRequest request) {
+  private Commit.Verdict commitAsStreamOutputs(List<SendRequest> requests) {
     String id = "0123abcd";
     fixture.topic("in", 1);
     StreamServices streams = fixture.broker.streams();
     FakeConnection member = new FakeConnection("member");
-    Plan plan = new Plan(List.of("in"), List.of(request.topic()), List.of(), "", "");
+    Plan plan = new Plan(List.of("in"), List.of(requests.getFirst().topic()), List.of(), "", "");
     Layout layout = new Layout(id, List.of("escrowmq"), 1, true);
     streams.open(new Open("app", Optional.of(new Open.Definition(layout, plan))));
     Take take =
@@ -295,11 +400,20 @@ final class MessageAdmissionTest {
             row.size(),
             row.stop(),
             row.skip());
-    Commit.Output output =
-        new Commit.Output(request.topic(), false, 0, "key", 0, textOf(request).getBytes(UTF_8));
+    List<Commit.Output> outputs =
+        requests.stream()
+            .map(it ->
+                new Commit.Output(
+                    it.topic(),
+                    false,
+                    0,
+                    "key",
+                    0,
+                    textOf(it).getBytes(UTF_8),
+                    it.propertiesText()))
+            .toList();
     return streams.commit(
-        new Commit(
-            "app", id, List.of(new Commit.Task(next, List.of())), List.of(output), List.of()),
+        new Commit("app", id, List.of(new Commit.Task(next, List.of())), outputs, List.of()),
         member);
   }
 

@@ -3,10 +3,12 @@ package io.escrowmq.broker;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.testkit.SparseStorage;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,11 +101,29 @@ final class SwitchableStorage extends SparseStorage {
     meanwhile.run();
     synchronized (waiting) {
       if (!slow) {
-        return super.write(batch);
+        return super.write(unpacked(batch));
       }
       CompletableFuture<WriteReceipt> later = new CompletableFuture<>();
-      waiting.add(() -> super.write(batch).thenAccept(later::complete));
+      waiting.add(() -> super.write(unpacked(batch)).thenAccept(later::complete));
       return later;
     }
+  }
+
+  /** Replaces record batches by their entries, because the in-memory engine cannot store them. */
+  private WriteBatch unpacked(WriteBatch batch) {
+    if (!capabilities().contains(Capability.RECORD_BATCHES)) {
+      return batch;
+    }
+    List<Mutation> singles = new ArrayList<>();
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Append append && append.message().isRecordBatch()) {
+        RecordBatch.of(append.message())
+            .unpack()
+            .forEach(it -> singles.add(new Mutation.Append(append.queue(), it)));
+      } else {
+        singles.add(mutation);
+      }
+    }
+    return singles.equals(batch.mutations()) ? batch : new WriteBatch(singles, batch.durability());
   }
 }

@@ -35,8 +35,15 @@ import java.util.function.Supplier;
 
 /**
  * The single entry point for new messages. For every {@link SendOrigin}, this class finds or
- * creates the topic, validates the message, and adds the broker's properties. A rule for new
- * messages belongs here. Thread-safe; only {@link #awaitTopic} blocks.
+ * creates the topic, validates the message, and adds the broker's properties. Thread-safe; only
+ * {@link #awaitTopic} blocks.
+ *
+ * <p>A rule about a message's topic or properties belongs in {@link #checkMessage}, which single
+ * messages and the entries of record batches share. Entries do not pass through {@link #admit},
+ * because that would need a request object for each. A rule about the body, or one that changes a
+ * message, belongs in {@code admit}, and must also keep the affected messages out of record
+ * batches: see both {@code admitsUnchanged} methods, {@code RecordBatchSender.add} and {@code
+ * CommitOutputEncoder.canBatch}.
  */
 public final class MessageAdmission {
 
@@ -197,8 +204,7 @@ public final class MessageAdmission {
       if (topicManager.isSagaTopic(topic.name())) {
         SagaChecks.targets(request, topicManager).forEach(this::checkTakesSagaMessages);
       }
-      checkKind(topic, scan, origin);
-      CompactionKeys.require(topic, request.propertiesText());
+      checkMessage(topic, request.propertiesText(), scan, origin);
       if (scan.hasDelay() && origin != SendOrigin.LINK) {
         deliverAtMs = deliveryTimes.of(scan, time.nowMs());
       }
@@ -232,7 +238,7 @@ public final class MessageAdmission {
    *
    * @throws io.escrowmq.spi.storage.batch.InvalidRecordBatchException if the batch is malformed
    */
-  boolean admitsUnchanged(RecordBatch batch, TopicConfig topic) {
+  boolean admitsUnchanged(RecordBatch batch, TopicConfig topic, SendOrigin origin) {
     // Decompress the bodies to verify them, because unreadable bodies would stop every consumer of
     // the queue.
     ByteBuffer _ = batch.bodies();
@@ -240,7 +246,8 @@ public final class MessageAdmission {
     for (EntryCursor entry = batch.entries(); entry.next(); ) {
       if (entry.bodyLength() > maxMessageBytes
           || !(entry.repeatsProperties()
-              || admitsUnchanged(entry.propertiesText(), batch.hasSequentialIds(), topic))) {
+              || admitsUnchanged(
+                  entry.propertiesText(), batch.hasSequentialIds(), topic, origin))) {
         return false;
       }
     }
@@ -251,9 +258,10 @@ public final class MessageAdmission {
    * Returns whether a message with these properties can be an entry of a record batch.
    *
    * @param sequentialId whether the batch supplies the message's unique key
-   * @throws BrokerException if the topic does not accept the type of the message
+   * @throws BrokerException if the message violates a rule of {@link #checkMessage}
    */
-  public boolean admitsUnchanged(String text, boolean sequentialId, TopicConfig topic) {
+  public boolean admitsUnchanged(
+      String text, boolean sequentialId, TopicConfig topic, SendOrigin origin) {
     PropertyScan scan = new PropertyScan(text);
     boolean unchanged =
         !scan.isTransactional()
@@ -264,10 +272,27 @@ public final class MessageAdmission {
       unchanged = !text.contains(BATCH_EXCLUDED_TEXTS.get(i));
     }
     if (unchanged) {
-      checkKind(topic, scan, SendOrigin.BATCH);
-      CompactionKeys.require(topic, text);
+      checkMessage(topic, text, scan, origin);
     }
     return unchanged;
+  }
+
+  /**
+   * Checks a stream's output that has no properties except its ordering key. Such a message can
+   * always be an entry of a record batch, so its properties are not scanned.
+   */
+  public void checkPlainStreamOutput(String text, TopicConfig topic) {
+    checkMessage(topic, text, PLAIN, SendOrigin.STREAM);
+  }
+
+  /**
+   * Applies the rules about the topic and the properties, for every origin except {@link
+   * SendOrigin#SAGA}. Consecutive entries of a record batch with equal properties may share one
+   * call.
+   */
+  private void checkMessage(TopicConfig topic, String text, PropertyScan scan, SendOrigin origin) {
+    checkKind(topic, scan, origin);
+    CompactionKeys.require(topic, text);
   }
 
   /**
@@ -316,7 +341,8 @@ public final class MessageAdmission {
             .propertiesText(
                 MessageProperties.append("", PropertyNames.LINK_VIA, via) + properties.common())
             .buildRecordBatch();
-    return Optional.of(envelope).filter(it -> admitsUnchanged(RecordBatch.of(it), topic));
+    return Optional.of(envelope)
+        .filter(it -> admitsUnchanged(RecordBatch.of(it), topic, SendOrigin.LINK));
   }
 
   /** Rejects a topic whose message type excludes plain messages, if type checking is enabled. */

@@ -153,7 +153,7 @@ final class RecordBatchSender {
     try {
       for (RecordBatch batch : batches) {
         Message envelope = batch.envelope();
-        if (supported && admission.admitsUnchanged(batch, topic)) {
+        if (supported && admission.admitsUnchanged(batch, topic, SendOrigin.BATCH)) {
           appends.add(
               new Mutation.Append(
                   queue,
@@ -269,7 +269,7 @@ final class RecordBatchSender {
       SendRequest shared,
       BatchSendRequest.Entry entry,
       TopicConfig topic) {
-    return admission.admitsUnchanged(entry.propertiesText(), false, topic)
+    return admission.admitsUnchanged(entry.propertiesText(), false, topic, SendOrigin.BATCH)
         && builder.add(entry.flag(), shared.bornTimeMs(), entry.propertiesText(), entry.body());
   }
 

@@ -1,10 +1,7 @@
 package io.escrowmq.broker.streams;
 
-import static java.util.Objects.requireNonNull;
-
 import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.sending.SendOrigin;
-import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -108,11 +105,7 @@ final class CommitOutputEncoder {
     String given = target.topic == null ? "" : checkedProperties(output.properties());
     String own = target.topic == null ? "" : withKey(given, output.key());
     target.messages++;
-    if (target.topic != null) {
-      CompactionKeys.require(target.topic, own);
-    }
-    if (!canBatch(target, output, given.isEmpty() ? given : own)
-        || !addToBatch(target, queue, output, own)) {
+    if (!canBatch(target, output, own) || !addToBatch(target, queue, output, own)) {
       close(target, queue);
       append(target, single(target, new QueueId(target.name, queue), output, own));
     }
@@ -151,12 +144,22 @@ final class CommitOutputEncoder {
         : properties + KEY_PREFIX + StreamDeadLetters.checked(key) + MessageProperties.VALUE_END;
   }
 
-  private boolean canBatch(Target target, Commit.Output output, String given) {
-    return target.batching
-        && output.body().length <= dependencies.settings().limits().maxMessageBytes()
-        && given.length() <= MAX_BATCHED_PROPERTIES_LENGTH
-        && (given.isEmpty()
-            || dependencies.admission().admitsUnchanged(given, true, requireNonNull(target.topic)));
+  /** Returns whether the message can be an entry of a record batch, and validates it if so. */
+  private boolean canBatch(Target target, Commit.Output output, String properties) {
+    if (!target.batching
+        || output.body().length > dependencies.settings().limits().maxMessageBytes()) {
+      return false;
+    }
+    TopicConfig topic = target.topic;
+    if (topic == null) {
+      return true;
+    }
+    if (output.properties().isEmpty()) {
+      dependencies.admission().checkPlainStreamOutput(properties, topic);
+      return true;
+    }
+    return properties.length() <= MAX_BATCHED_PROPERTIES_LENGTH
+        && dependencies.admission().admitsUnchanged(properties, true, topic, SendOrigin.STREAM);
   }
 
   /**
