@@ -199,7 +199,7 @@ networkPolicy.operators is empty, so Prometheus could not read the metrics. Add 
 {{- end }}
 {{- range $name, $value := .Values.settings }}
 {{- if not (regexMatch "^(escrowmq|server|management|logging|spring)\\." $name) }}
-settings has {{ $name }}, which the server would ignore. Write the full name, such as escrowmq.{{ $name }}.
+settings has {{ $name }}, which has no valid prefix. Write the full name, such as escrowmq.{{ $name }}.
 {{- else if and (regexMatch "(?i)(password|secret|token|api-?key|authorization)$" $name) (not (regexMatch "^\\$\\{[^}]+\\}$" (toString $value))) }}
 settings has {{ $name }}, which would be readable in a ConfigMap. Set it to ${NAME}, and take NAME from a Secret in extraEnv.
 {{- else if and (eq $name "escrowmq.storage.type") (eq $.Values.mode "single") (not (has $value (list "commitlog" "rocksdb"))) }}

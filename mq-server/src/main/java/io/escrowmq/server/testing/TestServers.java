@@ -2,6 +2,7 @@ package io.escrowmq.server.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.server.files.SettingsFileLoader;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -47,6 +48,8 @@ public final class TestServers {
 
   /** Executes commands until the input ends. */
   public static void main(String[] args) throws IOException {
+    // The server inherits the working directory, with any application.yaml, of the tested program.
+    System.setProperty(SettingsFileLoader.SHARED_FILES_PROPERTY, "true");
     TestServers servers = new TestServers(System.out);
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {

@@ -28,7 +28,8 @@ final class SettingsPageTest {
       | file: `application.yaml` or `application.properties` in the working directory or its folder `config`, or the one that `./mq server --config FILE` names | `escrowmq.data-dir: /var/lib/escrowmq` |
 
       If a name below `escrowmq.` is not in the list, the server does not start, and suggests the most similar one. It ignores names below
-      `escrowmq.client.`, which are for [applications](../spring.md).
+      `escrowmq.client.`, which are for [applications](../spring.md). In a file, any other key is refused too, unless it belongs to Spring Boot
+      (`server.`, `spring.`, `logging.`, `management.`, `info.`, `debug`, `trace`), or a setting uses it through `${NAME}` or a YAML alias.
 
       Write durations like `500ms`, `6s`, `10m`, `1h30m` or `7d`, and sizes like `64KB`, `16MB` or `10GB`. A number without a unit is refused,
       except for 0. Letter case, and blanks around a value, do not matter.

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
@@ -72,6 +74,21 @@ final class UnknownKeyCheckTest {
         .isInstanceOfSatisfying(
             NodeStartException.class,
             e -> assertThat(e.remedy()).isEqualTo("Did you mean 'escrowmq.data-dir'?"));
+  }
+
+  @Test
+  void aTestServerAcceptsTheKeysOfItsApplication() {
+    PropertySource<?> file = new OriginTrackedMapPropertySource("a file", Map.of("shop.name", "x"));
+    assertThatThrownBy(() -> check(file)).hasMessageContaining("shop.name");
+    StandardEnvironment environment = with(file);
+    environment
+        .getPropertySources()
+        .addLast(
+            new MapPropertySource(
+                "system", Map.of(SettingsFileLoader.SHARED_FILES_PROPERTY, "true")));
+    SettingsProblems problems = new SettingsProblems();
+    check.check(environment, problems);
+    assertThatCode(problems::throwIfAny).doesNotThrowAnyException();
   }
 
   @Test

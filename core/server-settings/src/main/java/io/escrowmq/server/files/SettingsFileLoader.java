@@ -24,6 +24,12 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  */
 public abstract sealed class SettingsFileLoader implements PropertySourceLoader {
 
+  /**
+   * The system property that marks the settings files as shared with an application, so that the
+   * application's keys are accepted. Only test servers set it.
+   */
+  public static final String SHARED_FILES_PROPERTY = "mq.shared-settings-files";
+
   private static final char REPLACEMENT = '\uFFFD';
 
   private final PropertySourceLoader framework;

@@ -1,10 +1,14 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.json.reader.SpellingSuggestions;
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
@@ -15,9 +19,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Finds unknown keys under the server's prefix and unused process arguments, so that a typo does
- * not silently select a default. Keys under {@code escrowmq.client} are ignored, because a server
- * and an application can share an environment.
+ * Finds unknown keys under the server's prefix, unused keys in files and unused process arguments,
+ * so that a typo does not silently select a default. Keys under {@code escrowmq.client} are
+ * ignored, because a server and an application can share an environment.
  */
 record UnknownKeyCheck(SettingsCatalog catalog) {
 
@@ -32,9 +36,18 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
   private static final Pattern CLIENT_KEYS =
       Pattern.compile("escrowmq[._]client[._].*", Pattern.CASE_INSENSITIVE);
 
+  /** The key under which Spring Boot loads a YAML document that is not a mapping. */
+  private static final String YAML_TEXT_KEY = "document";
+
+  private static final int MAX_TYPOS = 2;
+
   /** Checks the arguments, system properties, environment and files. */
   void check(ConfigurableEnvironment environment, SettingsProblems problems) {
+    UnusedFileKeys unused = new UnusedFileKeys(catalog, environment.getPropertySources());
     for (PropertySource<?> source : environment.getPropertySources()) {
+      if (!environment.containsProperty(SettingsFileLoader.SHARED_FILES_PROPERTY)) {
+        unused.in(source).forEach(name -> refuseUnused(source, name, problems));
+      }
       if (source instanceof CommandLinePropertySource<?> arguments) {
         checkArguments(arguments, problems);
       }
@@ -93,6 +106,33 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
     }
   }
 
+  private void refuseUnused(PropertySource<?> file, String name, SettingsProblems problems) {
+    Optional<String> intended = withPrefix(name);
+    String remedy =
+        ReplacedSettings.remedy(name)
+            .or(() -> intended.map(key -> "Did you mean '" + key + "'?"))
+            .orElse(
+                name.equals(YAML_TEXT_KEY)
+                    ? "In YAML, write each setting as 'key: value', not as 'key=value'."
+                    : "Correct or remove the key; docs/operating/settings.md lists every setting.");
+    String why =
+        "the key has no effect: it does not begin with 'escrowmq.' or a prefix of Spring Boot,"
+            + " and no setting refers to it";
+    problems.add(intended.orElse(name), unknown(name, where(file, name), why, remedy));
+  }
+
+  /** Returns the intended setting for a key whose prefix is missing or mistyped. */
+  private Optional<String> withPrefix(String name) {
+    String prefixed = KEY_PREFIX + name;
+    return Stream.of(prefixed, KEY_PREFIX + name.substring(name.indexOf('.') + 1))
+        .filter(catalog::knows)
+        .findFirst()
+        .or(() ->
+            catalog
+                .nearest(prefixed)
+                .filter(key -> SpellingSuggestions.distance(prefixed, key) <= MAX_TYPOS));
+  }
+
   private static boolean isServiceLink(PropertySource<?> source, String name) {
     return KubernetesServiceLinks.isLink(name, String.valueOf(source.getProperty(name)));
   }
@@ -102,9 +142,12 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
   }
 
   private String remedy(String key, String dashes, boolean variable) {
-    return catalog
-        .nearest(key)
-        .map(known -> "Did you mean '" + dashes + (variable ? asVariable(known) : known) + "'?")
+    return ReplacedSettings.remedy(key)
+        .or(() ->
+            catalog
+                .nearest(key)
+                .map(known ->
+                    "Did you mean '" + dashes + (variable ? asVariable(known) : known) + "'?"))
         .orElse("Remove it; docs/operating/settings.md lists every setting.");
   }
 
