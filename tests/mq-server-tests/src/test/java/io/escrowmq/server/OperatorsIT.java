@@ -169,7 +169,8 @@ final class OperatorsIT {
         .as("the secret is as it was")
         .contains("LOOK");
     assertThat(as(carol, "PUT", path, "{\"roles\":[\"ADMIN\"]}").statusCode()).isEqualTo(403);
-    assertThat(as(carol, "DELETE", path, "").body()).contains("NO_PERMISSION", "role ADMIN");
+    assertThat(as(carol, "DELETE", path, "").body())
+        .contains("NO_PERMISSION", "role ADMIN", "Ask an administrator");
     JsonNode found = json(as(carol, "GET", "/api/v1/users?search=CAR&limit=1", ""));
     assertThat(found.path("users").get(0).path("name").asString()).isEqualTo("carol");
     assertThat(found.path("total").asInt()).isEqualTo(1);

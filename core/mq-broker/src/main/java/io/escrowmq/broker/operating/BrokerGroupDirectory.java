@@ -76,7 +76,14 @@ public record BrokerGroupDirectory(
     checkPolicy(group);
     GroupRateLimiter.check(group);
     registry.table().put(group, topics);
-    LOG.info("consumer group {} created or changed: {}", group.name(), group);
+    LOG.info(
+        "consumer group {} configured: consumption {}, broadcasting {}, {}, at most {} retries{}",
+        group.name(),
+        group.consumes() ? "enabled" : "disabled",
+        group.broadcasts() ? "allowed" : "denied",
+        group.ordered() ? "ordered" : "unordered",
+        group.maxRetries(),
+        group.attributes().isEmpty() ? "" : ", attributes " + group.attributes());
   }
 
   @Override

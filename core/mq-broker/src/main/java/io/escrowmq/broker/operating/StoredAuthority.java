@@ -202,7 +202,11 @@ public final class StoredAuthority implements Authority {
         check(user);
         write(user);
         LOG.info(
-            "user {} changed: {}, {}", user.name(), user.type().label(), user.status().label());
+            "user {} changed: {} user, login {}, roles {}",
+            user.name(),
+            user.type() == User.Type.SUPER ? "super" : "normal",
+            user.status() == User.Status.ENABLED ? "enabled" : "disabled",
+            user.roles());
       }
     }
 

@@ -200,7 +200,7 @@ public final class TopicManager implements TopicServices {
     if (before != null && before.readQueues() > topic.readQueues()) {
       warnOfHidden(before, topic.readQueues());
     }
-    LOG.info("topic {} created or changed: {}", topic.name(), topic);
+    LOG.info("topic {} {}", topic.name(), TopicChangeText.of(before == null, topic));
   }
 
   /**

@@ -142,7 +142,12 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     Principal user = user();
     if (!user.superUser()) {
       throw rejection(
-          "user " + user.name() + " may not " + operation + ": only super users are allowed to");
+          "user "
+              + user.name()
+              + " may not "
+              + operation
+              + ": only super users have this permission",
+          "Repeat the request as a super user.");
     }
   }
 
@@ -151,8 +156,8 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     Principal user = user();
     if (!user.has(role)) {
       throw rejection(
-          "user %s may not %s: only super users and users with the role %s are allowed to"
-              .formatted(user.name(), operation, role));
+          "user %s may not %s: the role %s is required".formatted(user.name(), operation, role),
+          "Ask an administrator to grant this role, or repeat the request as a super user.");
     }
   }
 
@@ -317,9 +322,13 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
 
   /** Reports a rejection to the caller's protocol and returns the exception to throw. */
   BrokerException rejection(String reason) {
+    return rejection(reason, "");
+  }
+
+  private BrokerException rejection(String reason, String remedy) {
     String why = ForeignText.inOneLine(reason);
     caller.refusals().accept(why);
-    return new BrokerException(ErrorCode.NO_PERMISSION, why, "");
+    return new BrokerException(ErrorCode.NO_PERMISSION, why, remedy);
   }
 
   /**
