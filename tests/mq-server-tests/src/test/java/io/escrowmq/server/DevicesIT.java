@@ -57,7 +57,7 @@ final class DevicesIT {
           .containsPattern("hall/7 +- +away")
           .containsPattern("sender +- +connected");
       assertThat(mq(server, "device", "show", "hall/7"))
-          .containsPattern("behind +1")
+          .containsPattern("lag +1")
           .containsPattern("valves/7 +1");
       assertThat(server.get("/api/v1/devices?limit=0").statusCode()).isEqualTo(400);
       assertThat(server.get("/api/v1/devices?cursor=x").statusCode()).isEqualTo(400);

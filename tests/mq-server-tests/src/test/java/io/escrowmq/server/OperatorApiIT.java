@@ -249,7 +249,7 @@ final class OperatorApiIT {
       assertThat(readers.path(2).path("members").asInt()).isEqualTo(1);
       assertThat(readers.path(2).has("lag")).as("it has not begun").isFalse();
       assertThat(CliRun.of("topic", "describe", "read", "--data=" + directory).out())
-          .contains("reader-far", "no member", "Comes in per second: ");
+          .contains("reader-far", "no member", "Incoming messages per second: ");
     }
   }
 
@@ -479,10 +479,12 @@ final class OperatorApiIT {
     CliRun preview =
         CliRun.of(
             "group", "reset", "commanded-group", "commanded", "--earliest", "--preview", data);
-    assertThat(preview.out()).as(preview.err()).contains("would get 2 messages of commanded again");
+    assertThat(preview.out())
+        .as(preview.err())
+        .contains("would reset the offsets", "topic commanded: 2 messages to redeliver");
     assertThat(CliRun.of("group", "reset", "commanded-group", "commanded", "--latest", data).err())
         .as("nobody is there to confirm")
-        .contains("was not moved", "--yes");
+        .contains("were not reset", "--yes");
     assertThat(offset("commanded-group", "commanded")).isEqualTo(2);
     CliRun moved =
         CliRun.of(
@@ -494,7 +496,9 @@ final class OperatorApiIT {
             "2026-01-01T00:00:00Z",
             "--yes",
             data);
-    assertThat(moved.out()).contains("gets 2 messages of commanded again, 0 unread ones");
+    assertThat(moved.out())
+        .startsWith("reset the offsets")
+        .contains("topic commanded: 2 messages to redeliver, 0 unread messages to skip");
     assertThat(offset("commanded-group", "commanded")).isZero();
     assertThat(CliRun.of("group", "reset", "commanded-group", "commanded", data).code())
         .isEqualTo(2);

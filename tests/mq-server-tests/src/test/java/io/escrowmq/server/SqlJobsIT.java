@@ -113,7 +113,7 @@ final class SqlJobsIT {
   void aJobKeepsItsStateThroughCompatibleChangesAndLosesItOnlyOnRequest() throws Exception {
     server.send("orders", "{'shop':'a','amount':1.10}");
     assertThat(server.admin("sql apply sums -e", TOTALS))
-        .contains("version 1, applied", "grows for ever", "messages to read: 1");
+        .contains("version 1, applied", "unbounded state", "messages to read: 1");
     assertThat(server.admin("topic list")).contains("totals");
     awaitTotal("1.10");
     for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {

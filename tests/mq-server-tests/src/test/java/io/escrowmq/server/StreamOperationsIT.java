@@ -309,7 +309,7 @@ final class StreamOperationsIT {
       soon(() ->
           assertThat(streams.lastError()).get().asString().contains("offset 2 of topic meters-in"));
     }
-    soon(() -> assertThat(done("streams reset meters --yes")).contains("forgot"));
+    soon(() -> assertThat(done("streams reset meters --yes")).contains("deleted the positions"));
   }
 
   @Test
@@ -331,7 +331,9 @@ final class StreamOperationsIT {
                       .flatMap(it -> findings(it, "hoard", Duration.ZERO).stream()))
               .contains("STREAM_REFUSED"));
     }
-    soon(() -> assertThat(done("streams reset hoard --yes")).contains("forgot", FIRST, SECOND));
+    soon(() ->
+        assertThat(done("streams reset hoard --yes"))
+            .contains("deleted the positions", FIRST, SECOND));
     assertThat(done("streams list")).doesNotContain("hoard");
   }
 }

@@ -164,7 +164,7 @@ final class TransactionsIT {
     CliRun refused =
         CliRun.of("tx", "commit", first, second, "--reason=r", "--as=ann@desk", "--yes", data);
     assertThat(refused.code()).isEqualTo(4);
-    assertThat(refused.out()).contains("nothing was done about 2", first);
+    assertThat(refused.out()).contains("transactions that were not changed: 2", first);
     assertThat(CliRun.of("tx", "commit", data).code()).isEqualTo(2);
   }
 

@@ -16,9 +16,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
 
 @Command(
@@ -52,6 +54,22 @@ final class AclCommand extends ParentCommand {
     }
   }
 
+  static final class ActionConverter implements ITypeConverter<Action> {
+
+    @Override
+    public Action convert(String text) {
+      try {
+        return Action.valueOf(text.toUpperCase(Locale.ROOT));
+      } catch (IllegalArgumentException _) {
+        throw new TypeConversionException(
+            "'"
+                + text
+                + "' is not an action. Use sub to consume, pub to send, or create, update,"
+                + " delete, get, list or all. Example arguments: app Topic:orders pub,sub");
+      }
+    }
+  }
+
   static final class PermissionOptions {
 
     @Parameters(
@@ -69,6 +87,8 @@ final class AclCommand extends ParentCommand {
 
     @Parameters(
         index = "2",
+        arity = "1",
+        converter = ActionConverter.class,
         split = ",",
         paramLabel = "ACTION",
         description = "Comma-separated list of pub, sub, create, update, delete, get, list, all")

@@ -24,7 +24,7 @@ final class ApplicationTableCommands {
 
   @Command(
       name = "inbox",
-      description = "The table with which an application processes each message only once.")
+      description = "Prepares the inbox table, which deduplicates the messages of a consumer.")
   static final class InboxCommand extends ParentCommand {
 
     @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
@@ -37,7 +37,9 @@ final class ApplicationTableCommands {
 
   @Command(
       name = "journal",
-      description = "The table that records whether an application's transaction committed.")
+      description =
+          "Prepares the journal table, which records whether an application's"
+              + " transaction committed.")
   static final class JournalCommand extends ParentCommand {
 
     @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")

@@ -33,13 +33,13 @@ final class BackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       description =
-          "The new folder in the server's backup directory (setting escrowmq.backup.dir);"
-              + " by default it is named after the time.")
+          "The new folder in the server's backup directory (setting"
+              + " escrowmq.backup.dir); the default name is a timestamp.")
   private @Nullable String to;
 
   @Option(
       names = "--verify",
-      description = "Also opens a store on the backup and reads all its data.")
+      description = "Verifies the backup by opening it and reading all its data.")
   private boolean verify;
 
   @Option(

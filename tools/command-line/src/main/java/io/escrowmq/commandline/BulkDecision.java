@@ -167,7 +167,7 @@ final class BulkDecision {
           out.println(decision + ": " + transactions(sum));
           long repeated = sum.path("repeated").asLong();
           if (repeated > 0) {
-            out.println("  " + repeated + " of them had meanwhile received the same decision");
+            out.println("  " + repeated + " of them already had the same decision");
           }
           long proposed = sum.path("proposed").asLong();
           if (proposed > 0) {
@@ -185,7 +185,7 @@ final class BulkDecision {
   }
 
   private static void printRefused(JsonNode refused, PrintWriter out) {
-    out.println("nothing was done about " + refused.size() + ":");
+    out.println("transactions that were not changed: " + refused.size());
     refused
         .valueStream()
         .limit(MAX_REJECTIONS_SHOWN)

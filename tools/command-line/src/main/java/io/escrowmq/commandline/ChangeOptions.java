@@ -11,7 +11,7 @@ final class ChangeOptions {
   @Option(names = "--preview", description = "Only show what would be done")
   boolean preview;
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "Why")
+  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
   @Nullable String reason;
 
   @Mixin ConfirmationOption confirmation = new ConfirmationOption();

@@ -59,7 +59,7 @@ final class ClusterMemberCommand extends ParentCommand {
       @Option(
               names = "--standby",
               description =
-                  "Add the server without a vote; refuse it unless it was started as a standby")
+                  "Add a non-voting member; fails unless the server was started as a standby")
           boolean standby,
       @Mixin ReasonOption reasonOption) {
     JsonNode begun =

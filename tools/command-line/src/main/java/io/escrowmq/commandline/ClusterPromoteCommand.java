@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "promote",
     description =
-        "Makes the data of a stopped standby the start of a new cluster. Writes that the standby"
-            + " has not received are lost, even if they were acknowledged. Stop the old members"
-            + " first. See docs/operating/second-data-centre.md.")
+        "Promotes a stopped standby to the first member of a new cluster. Writes that"
+            + " the standby has not received are lost, even if they were acknowledged. Stop"
+            + " the old members first. See docs/operating/second-data-centre.md.")
 final class ClusterPromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

@@ -34,7 +34,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
   }
 
   private static void print(JsonNode answer, PrintWriter out) {
-    ConsoleTable table = new ConsoleTable("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "BEHIND");
+    ConsoleTable table = new ConsoleTable("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "LAG");
     for (JsonNode shard : answer.path("shards")) {
       int number = shard.path("shard").asInt();
       String broker = shard.path("broker").asString();

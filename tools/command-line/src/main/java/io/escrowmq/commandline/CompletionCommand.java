@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     description = {
-      "Prints the script with which a shell completes commands and options.",
+      "Prints the shell completion script.",
       "Load the script with eval in ~/.bashrc or ~/.zshrc; see docs/operating/command-line.md."
     })
 final class CompletionCommand implements Callable<Integer> {

@@ -88,7 +88,14 @@ final class DeadLetterCommand extends ParentCommand {
         out -> {
           printCauses(api.get(path(group) + "/reasons", filterOptions.query()), out);
           new ConsoleTable(
-                  "LETTER", "DIED", "TOPIC", "FAILED", "REASON", "KEYS", "SENT AGAIN", "BODY")
+                  "LETTER",
+                  "DEAD-LETTERED",
+                  "TOPIC",
+                  "ATTEMPTS",
+                  "REASON",
+                  "KEYS",
+                  "RESENT",
+                  "BODY")
               .rows(answer.path("deadLetters"), DeadLetterCommand::cells)
               .print(out);
           PagedQueries.printMoreHint(out, answer);
@@ -140,7 +147,7 @@ final class DeadLetterCommand extends ParentCommand {
   @Command(
       name = "resend",
       description = {
-        "Resends dead letters with a fresh set of attempts.",
+        "Resends dead letters and resets their retry count.",
         "Only the group that failed receives them. If its members do not read retries (POP,"
             + " gRPC), every group of the topic receives them."
       })

@@ -65,8 +65,7 @@ final class DeviceCommand extends ParentCommand {
     return PagedQueries.print(
         api,
         answer,
-        new ConsoleTable(
-                "CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "BEHIND")
+        new ConsoleTable("CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "LAG")
             .rows(answer.path("devices"), DeviceCommand::cells));
   }
 
@@ -97,7 +96,7 @@ final class DeviceCommand extends ParentCommand {
               .row("  address", device.path("address").asString())
               .row("  session expiry", device.path("expirySeconds").asLong() + " s")
               .row("  unacknowledged", device.path("unacknowledged").asString())
-              .row("  behind", device.path("behind").asString())
+              .row("  lag", device.path("behind").asString())
               .row("  deleted before delivery", device.path("missed").asString())
               .print(out);
           out.println();

@@ -130,7 +130,8 @@ final class DoctorCommand implements Callable<Integer> {
     }
     if (report.problems().isEmpty()) {
       findings.add(
-          DoctorFinding.good("settings", report.set().size() + " are set, the rest by default"));
+          DoctorFinding.good(
+              "settings", report.set().size() + " are set, the others have their defaults"));
       for (NodeStartException trouble :
           HostNameDiagnostics.ofThisMachine().findProblems(report.settings())) {
         findings.add(

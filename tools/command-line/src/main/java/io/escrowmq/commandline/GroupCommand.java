@@ -15,7 +15,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "group", description = "Manages consumer groups.")
+@Command(
+    name = "group",
+    description = {
+      "Manages consumer groups.",
+      "To set retries or ordering, or to reset one queue, see docs/operating/command-line.md."
+    })
 final class GroupCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists all groups.")
@@ -97,7 +102,7 @@ final class GroupCommand extends ParentCommand {
       name = "reset",
       description = {
         "Resets a group's offsets in a topic, so that messages are redelivered or skipped.",
-        "First shows how many and asks for confirmation."
+        "First shows the number of affected messages and asks for confirmation."
       })
   int reset(
       @Mixin AdminApiClient api,
@@ -110,30 +115,32 @@ final class GroupCommand extends ParentCommand {
         RestFields.of(
             "topic", topic, "to", to, "at", resetTarget.at, "reason", changeOptions.reason);
     String path = path(group) + "/offset-resets";
+    String subject = "the offsets of group " + group + " in topic " + topic;
     body.put("preview", true);
     JsonNode preview = api.send("POST", path, body);
     if (changeOptions.preview) {
-      return printReset(api, preview, group + " would get", topic);
+      return printReset(api, preview, "would reset " + subject);
     }
     if (changeOptions.confirmation.prompts()) {
-      String question =
-          "%s gets %s messages of %s again and skips %s unread ones: continue?"
-              .formatted(group, preview.path("again"), topic, preview.path("skipped"));
-      changeOptions.confirmation.require(question, group + " was not moved");
+      String question = "reset " + subject + " (" + resetEffect(preview) + ")?";
+      changeOptions.confirmation.require(question, subject + " were not reset");
       body.put("expected", preview.path("skipped").asLong());
     }
     body.put("preview", false);
-    return printReset(api, api.send("POST", path, body), group + " gets", topic);
+    return printReset(api, api.send("POST", path, body), "reset " + subject);
   }
 
-  private static int printReset(AdminApiClient api, JsonNode answer, String begin, String topic) {
+  private static String resetEffect(JsonNode reset) {
+    return "%s messages to redeliver, %s unread messages to skip"
+        .formatted(reset.path("again"), reset.path("skipped"));
+  }
+
+  private static int printReset(AdminApiClient api, JsonNode answer, String action) {
     return api.print(
         answer,
         out -> {
-          out.println(
-              "%s %s messages of %s again, %s unread ones are skipped"
-                  .formatted(begin, answer.path("again"), topic, answer.path("skipped")));
-          new ConsoleTable("QUEUE", "FROM", "TO")
+          out.println(action + ": " + resetEffect(answer));
+          new ConsoleTable("QUEUE", "OLD OFFSET", "NEW OFFSET")
               .rows(answer.path("queues"), "queue", "from", "to")
               .print(out);
         });
@@ -151,7 +158,7 @@ final class GroupCommand extends ParentCommand {
       @Parameters(paramLabel = "GROUP") String group) {
     JsonNode loss = api.send("DELETE", path(group) + "?preview=true", null);
     String what =
-        "%s with %s dead letters and %s messages that wait for another attempt"
+        "%s with %s dead letters and %s pending retries"
             .formatted(group, loss.path("deadLetters"), loss.path("waitingForRetry"));
     if (changeOptions.preview) {
       return api.print(loss, "would delete " + what);

@@ -65,7 +65,7 @@ final class LinkCommand extends ParentCommand {
     @Option(
         names = "--source-broker",
         paramLabel = "NAME",
-        description = "Required if several brokers of the source have such a stopped queue")
+        description = "Required if the queue is stopped on several source brokers")
     @Nullable String sourceBroker;
 
     boolean matches(JsonNode it) {
@@ -204,7 +204,8 @@ final class LinkCommand extends ParentCommand {
     out.println(
         OwnCommand.in(
             queue.path("skippable").asBoolean()
-                ? "  Remove the cause, and the link continues. Or skip the message: ./mq link skip %s '%s' %s"
+                ? ("  The link resumes when the cause is fixed. Or skip the message: ./mq link"
+                        + " skip %s '%s' %s")
                     .formatted(site, queue.path("topic").asString(), queue.path("queue"))
                 : "  Choose where to continue: ./mq link resume " + site + " --from TIME"));
   }
@@ -212,7 +213,8 @@ final class LinkCommand extends ParentCommand {
   @Command(
       name = "skip",
       description =
-          "Skips the message that stops a queue. The message is never copied. Asks for confirmation.")
+          "Skips the message that blocks a queue. The message is never copied. Asks for"
+              + " confirmation.")
   int skip(@Mixin AdminApiClient api, @Mixin QueueSelector selector, @Mixin ChangeOptions change) {
     List<JsonNode> stopped =
         api.get(path(selector.site))
@@ -299,7 +301,8 @@ final class LinkCommand extends ParentCommand {
   @Command(
       name = "release",
       description = {
-        "Opens a topic that is copied from RocketMQ for sends, after the link has caught up.",
+        "Allows sends to a topic that is mirrored from RocketMQ, after the link has"
+            + " caught up.",
         "Move all consumer groups of the topic first."
       })
   int release(

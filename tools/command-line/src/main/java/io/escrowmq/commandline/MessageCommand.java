@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Command(
     name = "message",
-    description = "Messages.",
+    description = "Sends, consumes and inspects messages.",
     subcommands = {SendCommand.class, TailCommand.class, ConsumeCommand.class})
 final class MessageCommand extends ParentCommand {
 
@@ -41,7 +41,8 @@ final class MessageCommand extends ParentCommand {
       description = "Finds visible messages by key or id; exit code 3 if there is none.")
   int get(
       @Mixin AdminApiClient api,
-      @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic,
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic")
+          @Nullable String topic,
       @Option(
               names = "--key",
               paramLabel = "KEY",
@@ -97,7 +98,7 @@ final class MessageCommand extends ParentCommand {
         description = "Start time, for example 2026-11-23T08:30:00Z")
     @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME")
+    @Option(names = "--to", paramLabel = "TIME", description = "End time")
     @Nullable String to;
 
     @Option(
@@ -178,10 +179,10 @@ final class MessageCommand extends ParentCommand {
   }
 
   private static void printHistory(JsonNode life, PrintWriter out) {
-    new ConsoleTable("AT", "WHAT", "GROUP", "FAILED", "DETAIL")
+    new ConsoleTable("AT", "EVENT", "GROUP", "FAILED", "DETAIL")
         .rows(life.path("steps"), "at", "what*", "group?", "attempt?", "detail")
         .print(out);
-    new ConsoleTable("GROUP", "STANDS AT", "FAILED")
+    new ConsoleTable("GROUP", "STATE", "FAILED")
         .rows(life.path("groups"), "group", "state*", "attempts")
         .print(out);
   }

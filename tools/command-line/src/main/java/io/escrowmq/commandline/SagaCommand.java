@@ -36,7 +36,7 @@ final class SagaCommand extends ParentCommand {
             "Comma-separated list of parked, failing, turning-back, running, complete, undone")
     @Nullable String status;
 
-    @Option(names = "--saga", paramLabel = "NAME")
+    @Option(names = "--saga", paramLabel = "NAME", description = "Only sagas with this name")
     @Nullable String saga;
 
     @Option(
@@ -51,7 +51,11 @@ final class SagaCommand extends ParentCommand {
 
   /** The options for a manual reply to one step. */
   static final class ReplyOptions {
-    @Option(names = "--step", required = true, paramLabel = "STEP")
+    @Option(
+        names = "--step",
+        required = true,
+        paramLabel = "STEP",
+        description = "The name of the step")
     String step = "";
 
     @Option(
@@ -59,14 +63,15 @@ final class SagaCommand extends ParentCommand {
         required = true,
         paramLabel = "OUTCOME",
         description =
-            "done (if the step is doing or settling), refused (settling), undone (undoing)"
-                + " or confirmed (confirming)")
+            "The step's result: done (valid in the states doing and settling), refused (in"
+                + " settling), undone (in undoing) or confirmed (in confirming)")
     String outcome = "";
 
     @Option(
         names = "--answer",
         paramLabel = "JSON",
-        description = "With done: the reply that the step would have sent, which may be null")
+        description =
+            "With --outcome done: the reply that the step would have sent, which may be null")
     @Nullable String answer;
   }
 
@@ -82,7 +87,7 @@ final class SagaCommand extends ParentCommand {
     return PagedQueries.print(
         api,
         answer,
-        new ConsoleTable("ID", "SAGA", "KEY", "STATUS", "STARTED", "AT")
+        new ConsoleTable("ID", "SAGA", "KEY", "STATUS", "STARTED", "CURRENT STEP")
             .rows(answer.path("sagas"), SagaCommand::cells));
   }
 

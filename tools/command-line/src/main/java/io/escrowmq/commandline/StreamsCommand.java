@@ -40,8 +40,8 @@ final class StreamsCommand extends ParentCommand {
     @Option(
         names = "--skip",
         description =
-            "Skip the event if it fails again, or skip the missing messages. The results"
-                + " permanently lack them")
+            "Skip the event if it fails again, or skip the missing messages. Skipped data"
+                + " is never included in the results")
     boolean skip;
   }
 
@@ -142,12 +142,13 @@ final class StreamsCommand extends ParentCommand {
             .row("  events waiting", lag)
             .row("  watermark age", age(it.path("watermarkAgeMs")))
             .row(
-                "  events taken",
+                "  events processed",
                 "%s; %s late, %s failed"
                     .formatted(it.path("events"), it.path("late"), it.path("failed")));
     if (it.path("state").asString().equals("HALF_RESET")) {
       facts.row(
-          "  half reset", "no instance starts until it is reset on all brokers: repeat the reset");
+          "  half reset",
+          "no instance starts until the application is reset on all brokers: repeat the reset");
     }
     for (JsonNode topic : answer.path("missingInputs")) {
       facts.row(
@@ -230,7 +231,7 @@ final class StreamsCommand extends ParentCommand {
     } else {
       api.print(
           answer,
-          new ConsoleTable("RESUMED", "BROKER", resumeOptions.skip ? "SKIPS" : "TRIES AGAIN")
+          new ConsoleTable("RESUMED", "BROKER", resumeOptions.skip ? "SKIPS" : "RETRIES")
               .rows(answer.path("tasks"), "name", "broker", "origin?"));
     }
     return reportSilentBrokers(api, answer);
@@ -257,16 +258,16 @@ final class StreamsCommand extends ParentCommand {
     String path = path(name) + "/reset";
     JsonNode preview = api.send("POST", path, RestFields.of("preview", true));
     if (changeOptions.preview) {
-      return api.print(preview, "would forget " + loss(name, preview));
+      return api.print(preview, "would delete " + loss(name, preview));
     }
     changeOptions.confirmation.require(
-        "forget "
+        "delete "
             + loss(name, preview)
-            + "? At its next start it reprocesses all messages that its inputs still have,"
+            + "? At its next start, the application reprocesses all retained input messages,"
             + " and writes the results again.",
         name + " was not reset");
     JsonNode answer = api.send("POST", path, RestFields.of("reason", changeOptions.reason));
-    return api.print(answer, "forgot " + loss(name, answer));
+    return api.print(answer, "deleted " + loss(name, answer));
   }
 
   private static String loss(String name, JsonNode answer) {
@@ -283,7 +284,7 @@ final class StreamsCommand extends ParentCommand {
     for (JsonNode it : answer.path("silent")) {
       api.err()
           .println(
-              "mq: broker %s is left out: %s"
+              "mq: broker %s was skipped: %s"
                   .formatted(it.path("broker").asString(), it.path("detail").asString()));
     }
     return answer.path("silent").isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "topic", description = "Topics.", subcommands = TopicUpdateCommand.class)
+@Command(name = "topic", description = "Manages topics.", subcommands = TopicUpdateCommand.class)
 final class TopicCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/topics";
@@ -85,7 +85,7 @@ final class TopicCommand extends ParentCommand {
   }
 
   private static void printReaders(JsonNode topic, PrintWriter out) {
-    new ConsoleTable("GROUP", "MEMBERS", "BEHIND", "WHY", "GETS PER SECOND")
+    new ConsoleTable("GROUP", "MEMBERS", "LAG", "LAG CAUSE", "MESSAGES OUT/S")
         .rows(
             topic.path("readers"),
             reader ->
@@ -96,7 +96,7 @@ final class TopicCommand extends ParentCommand {
                     ConsoleTable.enumLabel(reader.path("cause")),
                     perSecond(reader.path("outPerSecond"))))
         .print(out);
-    out.println("Comes in per second: " + perSecond(topic.path("inPerSecond")));
+    out.println("Incoming messages per second: " + perSecond(topic.path("inPerSecond")));
   }
 
   private static String perSecond(JsonNode messages) {

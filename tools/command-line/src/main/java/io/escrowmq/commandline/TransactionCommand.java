@@ -63,7 +63,7 @@ final class TransactionCommand extends ParentCommand {
     @Option(names = "--group", paramLabel = "GROUP", description = "Producer group")
     @Nullable String group;
 
-    @Option(names = "--topic", paramLabel = "TOPIC")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic")
     @Nullable String topic;
 
     @Option(
@@ -92,7 +92,15 @@ final class TransactionCommand extends ParentCommand {
     return PagedQueries.print(
         api,
         answer,
-        new ConsoleTable("HANDLE", "STATE", "SINCE", "ASKED", "GROUP", "TOPIC", "KEY", "KEYS")
+        new ConsoleTable(
+                "HANDLE",
+                "STATE",
+                "SINCE",
+                "CHECK-BACKS",
+                "GROUP",
+                "TOPIC",
+                "UNIQUE KEY",
+                "MESSAGE KEYS")
             .rows(answer.path("transactions"), TransactionCommand::cells));
   }
 
@@ -194,7 +202,7 @@ final class TransactionCommand extends ParentCommand {
       return selection.decide(api, options, "rearm");
     }
     JsonNode answer = api.send("POST", path(handle, "/rearm"), options.requestBody(api));
-    return api.print(answer, "producers are asked about " + handle + " again");
+    return api.print(answer, "check-backs resumed for " + handle);
   }
 
   @Command(name = "withdraw", description = "Withdraws the proposed decision about a transaction.")
@@ -227,7 +235,8 @@ final class TransactionCommand extends ParentCommand {
               paramLabel = "TIME",
               description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
-      @Option(names = "--to", paramLabel = "TIME", description = "Exclusive") @Nullable String to,
+      @Option(names = "--to", paramLabel = "TIME", description = "End time, exclusive")
+          @Nullable String to,
       @Mixin LimitOption limit) {
     Map<String, Object> query = RestFields.of("from", from, "to", to);
     JsonNode answer = limit.fetch(api, PATH + "/conflicts", query, "events", MAX_PAGE);
@@ -250,8 +259,8 @@ final class TransactionCommand extends ParentCommand {
   @Command(
       name = "export",
       description =
-          "Exports every decision of a day or a time range, as CSV or JSON; exit code 7 if"
-              + " the server no longer has all of them, after writing those that remain.")
+          "Exports every decision of a day or a time range, as CSV or JSON; exit code 7"
+              + " if the export is incomplete because retention has deleted some decisions.")
   int export(
       @Mixin AdminApiClient api,
       @Option(names = "--day", paramLabel = "DATE", description = "The day, for example 2026-11-23")
@@ -321,7 +330,7 @@ final class TransactionCommand extends ParentCommand {
   }
 
   private static ConsoleTable events(JsonNode answer) {
-    return new ConsoleTable("AT", "EVENT", "WHAT", "BY", "WHO", "HANDLE", "REASON")
+    return new ConsoleTable("AT", "EVENT", "DECISION", "SOURCE", "IDENTITY", "HANDLE", "REASON")
         .rows(
             answer.path("events"),
             it ->

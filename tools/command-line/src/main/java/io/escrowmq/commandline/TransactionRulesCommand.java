@@ -31,7 +31,7 @@ final class TransactionRulesCommand extends ParentCommand {
         description = "Producer group")
     @Nullable String group;
 
-    @Option(names = "--topic", required = true, paramLabel = "TOPIC")
+    @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic")
     @Nullable String topic;
 
     String path() {
@@ -77,26 +77,28 @@ final class TransactionRulesCommand extends ParentCommand {
     @Option(
         names = "--jitter",
         paramLabel = "PERCENT",
-        description = "Maximum random deviation of each interval, 0 to 50")
+        description = "Maximum random deviation of each interval in percent, 0 to 50")
     @Nullable Integer jitter;
 
     @Option(
         names = "--limit",
         paramLabel = "N",
-        description = "Check-backs that reach a producer before the server gives up; 0: no limit")
+        description = "Maximum number of check-backs delivered to producers; 0 for no limit")
     @Nullable Integer limit;
 
     @Option(
         names = "--max-age",
         converter = DurationConverter.class,
         paramLabel = "TIME",
-        description = "Age at which the server gives up")
+        description = "Transaction age at which check-backs stop")
     @Nullable String maxAge;
 
     @Option(
         names = "--on-give-up",
         paramLabel = "park|rollback",
-        description = "rollback is UNSAFE and for groups only: it can lose a committed message")
+        description =
+            "Action when --limit or --max-age is reached. rollback is UNSAFE and for"
+                + " groups only: it can lose a committed message")
     @Nullable String onGiveUp;
 
     Map<String, Object> rules() {
@@ -119,7 +121,7 @@ final class TransactionRulesCommand extends ParentCommand {
     JsonNode answer = api.get(PATH);
     return api.print(
         answer,
-        new ConsoleTable("OF", "NAME", "RULES")
+        new ConsoleTable("SCOPE", "NAME", "RULES")
             .row("cluster", "", text(answer.path("cluster")))
             .rows(
                 answer.path("entries"),
@@ -135,8 +137,10 @@ final class TransactionRulesCommand extends ParentCommand {
       description = "Shows the effective rules for a group's messages on a topic.")
   int show(
       @Mixin AdminApiClient api,
-      @Option(names = "--group", paramLabel = "GROUP") @Nullable String group,
-      @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic) {
+      @Option(names = "--group", paramLabel = "GROUP", description = "Producer group")
+          @Nullable String group,
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "Topic")
+          @Nullable String topic) {
     Map<String, Object> query = RestFields.of("group", group, "topic", topic);
     return printRules(api, api.get(PATH + "/effective", query));
   }

@@ -145,8 +145,8 @@ final class UserCommand extends ParentCommand {
   @Command(
       name = "keys",
       description =
-          "Shows the server's keys for users' secrets, and which keys the store uses; exit code 1"
-              + " if the server lacks a key or cannot use its key file.")
+          "Shows the server's encryption keys for users' secrets, and which keys the"
+              + " store uses; exit code 1 if the server lacks a key or cannot use its key file.")
   int keys(@Mixin AdminApiClient api) {
     var report = new EncryptionKeyReport(api.get(EncryptionKeyReport.PATH));
     api.print(report.response(), report::print);

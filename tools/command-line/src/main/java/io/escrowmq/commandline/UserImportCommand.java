@@ -35,10 +35,13 @@ final class UserImportCommand implements Callable<Integer> {
   @Mixin private final AdminApiClient api = new AdminApiClient();
   @Mixin private final ReasonOption reasonOption = new ReasonOption();
 
-  @Option(names = "--mosquitto-passwords", paramLabel = "FILE", description = "The password_file")
+  @Option(
+      names = "--mosquitto-passwords",
+      paramLabel = "FILE",
+      description = "Mosquitto's password_file")
   private @Nullable Path passwords;
 
-  @Option(names = "--mosquitto-acl", paramLabel = "FILE", description = "The acl_file")
+  @Option(names = "--mosquitto-acl", paramLabel = "FILE", description = "Mosquitto's acl_file")
   private @Nullable Path acl;
 
   @Option(names = "--skip", split = ",", paramLabel = "USER", description = "Leave out these users")
@@ -85,7 +88,8 @@ final class UserImportCommand implements Callable<Integer> {
     if (acl == null) {
       api.err()
           .println(
-              "mq: without --mosquitto-acl, new users may do nothing; see ./mq acl allow --help");
+              "mq: without --mosquitto-acl, new users have no permissions; see ./mq acl"
+                  + " allow --help");
     }
     return api.print(
         RestFields.of("users", users, "rules", rules, "patterns", patterns, "dryRun", dryRun),

@@ -1,10 +1,12 @@
 package io.escrowmq.commandline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.commandline.AclCommand.Action;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine.ParameterException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -42,6 +44,14 @@ final class AclCommandTest {
     decide("ALLOW", "Topic:orders", Action.PUB);
     decide("ALLOW", "Topic:orders", Action.SUB);
     assertThat(lines()).containsExactly("ALLOW Group:billing SUB", "ALLOW Topic:orders PUB,SUB");
+  }
+
+  @Test
+  void anUnknownActionIsRefusedWithTheValidOnes() {
+    assertThatThrownBy(
+            () -> new Cli().parser("acl").parseArgs("acl", "allow", "app", "orders", "read"))
+        .isInstanceOf(ParameterException.class)
+        .hasMessageContainingAll("'read' is not an action", "sub to consume", "Topic:orders");
   }
 
   @Test

@@ -31,7 +31,9 @@ public final class ArchiveCommand extends ParentCommand {
 
   @Command(
       name = "check",
-      description = "Tries every request that the archive needs on the bucket. Needs no server.")
+      description =
+          "Tests that the bucket permits all operations that the archive needs. Needs no"
+              + " server.")
   int check(@Mixin BucketOptions options) {
     ArchiveOptions archive = options.read();
     try (Bucket bucket = archive.bucket().get()) {
@@ -45,7 +47,8 @@ public final class ArchiveCommand extends ParentCommand {
   @Command(
       name = "status",
       description =
-          "Shows the archived and the waiting messages of each topic. Exit code 1 if the archive has a problem.")
+          "Shows the archived messages and the upload backlog of each topic. Exit code 1"
+              + " if the archive has a problem.")
   int status(@Mixin AdminApiClient api) {
     JsonNode topics = new ArchiveQueries(api).topics();
     JsonNode archives = new ArchiveQueries(api).archives();
@@ -132,13 +135,15 @@ public final class ArchiveCommand extends ParentCommand {
   @Command(
       name = "take",
       description =
-          "Lets a restored or copied store upload and delete objects. The original store must never run again.")
+          "Transfers ownership of the archive to this restored or copied store, which"
+              + " can then upload and delete objects. The original store must never run again.")
   int take(
       @Mixin AdminApiClient api,
       @Mixin ReasonOption reason,
       @Mixin ConfirmationOption confirmation) {
     confirmation.require(
-        "This store will delete objects that the original store still lists. Is the original gone for good?",
+        "This store will delete objects that the original store still lists. Is the"
+            + " original store permanently shut down?",
         "the archive was not taken over");
     api.send("POST", ArchiveQueries.PATH + "/take" + reason.query(), null);
     return api.done(
@@ -157,14 +162,14 @@ public final class ArchiveCommand extends ParentCommand {
       @Mixin ReasonOption reason,
       @Mixin ConfirmationOption confirmation) {
     String names = String.join(", ", topics);
-    confirmation.require("Give up the archived messages of " + names + "?", "nothing was dropped");
+    confirmation.require("Drop the archived messages of " + names + "?", "nothing was dropped");
 
     topics.forEach(
         topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + reason.query(), null));
     return api.done(
         "no longer archived: "
             + names
-            + ". Without a retention of their own, these topics now have escrowmq.storage.retention.max-age."
-            + " Exclude them in escrowmq.archive.topics");
+            + ". Unless these topics set their own retention, they now use"
+            + " escrowmq.storage.retention.max-age. Exclude them in escrowmq.archive.topics");
   }
 }

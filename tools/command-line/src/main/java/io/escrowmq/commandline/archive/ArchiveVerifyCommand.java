@@ -29,12 +29,15 @@ final class ArchiveVerifyCommand implements Callable<Integer> {
 
   @Mixin private AdminApiClient api = new AdminApiClient();
 
-  @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Default: all topics")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "TOPIC",
+      description = "The topic to verify (default: all topics)")
   private @Nullable String topic;
 
   @Option(
       names = "--delete-unknown",
-      description = "Also deletes the objects that failed uploads of this store have left")
+      description = "Also deletes objects left over from this store's failed uploads")
   private boolean deleteUnknown;
 
   private final List<String> damaged = new ArrayList<>();

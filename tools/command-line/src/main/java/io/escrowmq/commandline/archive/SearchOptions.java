@@ -35,14 +35,15 @@ final class SearchOptions {
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description =
-          "The first store time: 2027-03-01 (midnight in UTC) or 2027-03-01T08:00:00+01:00")
+          "Start of the search, by store time: 2027-03-01 (midnight in UTC) or"
+              + " 2027-03-01T08:00:00+01:00")
   private long fromMs;
 
   @Option(
       names = "--to",
       paramLabel = "TIME",
       converter = TimeConverter.class,
-      description = "The store time before which the search ends")
+      description = "End of the search, exclusive")
   private long toMs = Long.MAX_VALUE;
 
   static final class TimeConverter implements ITypeConverter<Long> {

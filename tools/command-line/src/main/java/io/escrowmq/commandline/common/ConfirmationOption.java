@@ -32,7 +32,11 @@ public final class ConfirmationOption {
     if (console == null
         || !console.isTerminal()
         || !"yes".equalsIgnoreCase(console.readLine("%s [yes/no] ", question))) {
-      throw new CliException(ExitCode.FAILED, refusal, "Confirm, or pass --yes.");
+      throw new CliException(
+          ExitCode.FAILED,
+          refusal,
+          "This action needs confirmation: answer 'yes' at the prompt in a terminal, or"
+              + " pass --yes.");
     }
   }
 }

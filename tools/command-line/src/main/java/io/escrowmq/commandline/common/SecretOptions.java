@@ -39,7 +39,7 @@ public final class SecretOptions {
           "Pass the secret in a file: --secret-file FILE.");
     }
     char[] first = console.readPassword("New secret of %s: ", user);
-    char[] again = console.readPassword("Again: ");
+    char[] again = console.readPassword("Repeat the secret: ");
     if (first == null || !Arrays.equals(first, again)) {
       throw CliException.usage("the two secrets do not match; nothing was changed", "Try again.");
     }

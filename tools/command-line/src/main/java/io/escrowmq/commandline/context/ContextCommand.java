@@ -28,9 +28,9 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
     name = "context",
     description = {
-      "Saves servers under names, with the user for each.",
-      "A command uses the context of --context, or else of MQ_CONTEXT, or else the current one."
-          + " With --server or --data it uses none."
+      "Manages contexts, which are named server addresses with credentials.",
+      "The order of precedence is --context, MQ_CONTEXT, the current context. A"
+          + " command with --server or --data uses no context."
     })
 public final class ContextCommand extends ParentCommand {
 
@@ -42,7 +42,7 @@ public final class ContextCommand extends ParentCommand {
   @Command(
       name = "set",
       description =
-          "Saves a context, or changes the given parts of it. An empty value removes one.")
+          "Creates a context, or updates the given options. An empty value clears an option.")
   int set(@Parameters(paramLabel = "NAME") String name, @Mixin ContextOptions options)
       throws IOException {
     if (!name.matches("\\w[\\w.-]{0,63}")) {
@@ -70,7 +70,7 @@ public final class ContextCommand extends ParentCommand {
 
   @Command(
       name = "unset",
-      description = "Makes no context the current one, so that commands use this machine's server.")
+      description = "Clears the current context, so that commands use this machine's server.")
   int unset() throws IOException {
     SavedContexts _ = file().update(all -> all.withCurrent(null));
     print("there is no current context");

@@ -36,7 +36,8 @@ final class ContextOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "Without --secret or --secret-file, commands read MQ_SECRET or prompt")
+      description =
+          "The user name. Without --secret or --secret-file, commands read MQ_SECRET or prompt")
   @Nullable String user;
 
   @Option(
@@ -82,7 +83,7 @@ final class ContextOptions {
       throw usage("--secret and --secret-file are mutually exclusive", "Use one of them.");
     }
     if (newUser == null && (prompt || fromFile)) {
-      throw usage("the secret has no user", "Add --user NAME.");
+      throw usage("a secret requires a user", "Add --user NAME.");
     }
   }
 

@@ -108,7 +108,7 @@ final class CsvRecordParser implements RecordParser {
     for (String name : names) {
       if (!isProperty(name) && field(name).isEmpty()) {
         throw new InputException(
-            line, "a message has no column " + InputException.quote(name), COLUMNS_HINT);
+            line, "unknown message column " + InputException.quote(name), COLUMNS_HINT);
       }
     }
   }

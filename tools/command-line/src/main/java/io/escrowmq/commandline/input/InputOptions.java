@@ -48,24 +48,30 @@ public final class InputOptions {
   @Option(
       names = "--key-separator",
       paramLabel = "TEXT",
-      description = "lines: the text before it is the key and the ordering key; \\t is a tab")
+      description =
+          "For the format lines: the separator between key and body. The key is also the"
+              + " ordering key; \\t is a tab")
   @Nullable String keySeparator;
 
   @Option(
       names = "--separator",
       paramLabel = "CHAR",
-      description = "csv: default: the comma, semicolon, tab or bar in the header; \\t is a tab")
+      description =
+          "For the format csv: the column separator (default: comma, semicolon, tab or"
+              + " pipe, detected from the header); \\t is a tab")
   @Nullable String separator;
 
   @Option(
       names = "--whole-record",
-      description = "jsonl, csv: the whole record is the body; a CSV row becomes a JSON object")
+      description =
+          "For the formats jsonl and csv: send the whole record as the body; a CSV row"
+              + " becomes a JSON object")
   boolean wholeRecord;
 
   @Option(
       names = "--key-field",
       paramLabel = "NAME",
-      description = "As --whole-record, and this field is the key and the ordering key")
+      description = "Use this field as the key and the ordering key; implies --whole-record")
   @Nullable String keyField;
 
   /** Returns the file; empty for standard input. */

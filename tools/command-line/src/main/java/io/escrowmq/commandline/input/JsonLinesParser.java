@@ -138,7 +138,7 @@ final class JsonLinesParser implements RecordParser {
         MessageField.named(member.name())
             .orElseThrow(() ->
                 draft.invalid(
-                    "a message has no field " + InputException.quote(member.name()),
+                    "unknown message field " + InputException.quote(member.name()),
                     MessageField.HINT));
     if (member.isNull()) {
       return;

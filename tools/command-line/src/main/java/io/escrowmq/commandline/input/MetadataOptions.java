@@ -12,10 +12,16 @@ import picocli.CommandLine.Option;
  */
 public final class MetadataOptions {
 
-  @Option(names = "--key", paramLabel = "KEY", description = "Repeatable")
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "A key by which the message can be found; repeatable")
   public @Nullable List<String> keys;
 
-  @Option(names = "--tag", paramLabel = "TAG")
+  @Option(
+      names = "--tag",
+      paramLabel = "TAG",
+      description = "The tag, by which consumers can filter")
   public @Nullable String tag;
 
   @Option(
@@ -25,7 +31,10 @@ public final class MetadataOptions {
           "Messages with the same ordering key stay in order; also the key of a stream's table")
   @Nullable String orderingKey;
 
-  @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Repeatable")
+  @Option(
+      names = "--property",
+      paramLabel = "NAME=VALUE",
+      description = "A message property; repeatable")
   @Nullable Map<String, String> properties;
 
   @Option(

@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "login",
     description =
-        "Logs in, in a browser at the server's OpenID provider or with --user and a password."
-            + " Later commands use the session until it ends.")
+        "Logs in through the server's OpenID provider in a browser, or with --user and"
+            + " a password. Later commands use the session until it ends.")
 public final class LoginCommand implements Callable<Integer> {
 
   static final String SESSION = "/api/v1/session";
@@ -50,7 +50,7 @@ public final class LoginCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "Port on 127.0.0.1 to which the provider sends the browser; default: any")
+      description = "Port on 127.0.0.1 for the OpenID redirect; default: any free port")
   int port;
 
   @Override
@@ -72,7 +72,8 @@ public final class LoginCommand implements Callable<Integer> {
                 reply.cookie(SavedSessions.COOKIE), session.path("csrf").asString()));
     if (api.hasOwnCredentials()) {
       api.err()
-          .println("mq: the session is unused while a token, MQ_USER or the context names a user");
+          .println(
+              "mq: commands ignore this session while a token, MQ_USER or a context's user is set");
     }
     String roles = JsonText.joined(session.path("roles"));
     return api.print(

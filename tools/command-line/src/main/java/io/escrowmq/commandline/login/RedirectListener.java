@@ -61,7 +61,7 @@ final class RedirectListener implements AutoCloseable {
     try {
       return response.get(LOGIN_TIMEOUT.toMinutes(), TimeUnit.MINUTES);
     } catch (TimeoutException _) {
-      throw failed("nobody logged in within " + LOGIN_TIMEOUT.toMinutes() + " minutes");
+      throw failed("the login timed out after " + LOGIN_TIMEOUT.toMinutes() + " minutes");
     } catch (ExecutionException e) {
       throw failed(String.valueOf(e.getCause() == null ? e : e.getCause().getMessage()));
     } catch (InterruptedException _) {

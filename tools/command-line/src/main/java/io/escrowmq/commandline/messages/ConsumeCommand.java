@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
     name = "consume",
     description = {
       "Reads a topic as a consumer group, until Ctrl-C. A new group starts at the oldest message.",
-      "A message is acknowledged only after it was written, and synced if the output is a file."
-          + " The group then does not get it again."
+      "A message is acknowledged only after it was written, and synced if the output"
+          + " is a file. Acknowledged messages are not redelivered to the group."
     })
 public final class ConsumeCommand implements Callable<Integer> {
 
@@ -48,12 +48,13 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Option(
       names = "--join",
-      description = "Consume although the group has connected members; they must use POP")
+      description = "Consume even if the group has connected members; they must use POP")
   private boolean join;
 
   @Option(
       names = "--ordered",
-      description = "Keep each queue's order also after a failure and beside other consumers")
+      description =
+          "Preserve each queue's order, even after a failure or with concurrent consumers")
   private boolean ordered;
 
   @Option(
@@ -78,7 +79,7 @@ public final class ConsumeCommand implements Callable<Integer> {
           : new CliException(
               e.exitCode(),
               String.valueOf(e.getMessage()),
-              (e.hint() + "\n    Until then: " + summary()).strip());
+              (e.hint() + "\n    Before the failure: " + summary()).strip());
     }
     return ExitCode.OK;
   }

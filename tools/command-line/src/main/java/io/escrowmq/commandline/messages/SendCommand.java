@@ -43,7 +43,8 @@ public final class SendCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "BODY",
-      description = "The body of one message. Without it and --file, standard input is read")
+      description =
+          "The body of one message. If neither BODY nor --file is given, standard input is read")
   @Nullable String body;
 
   @Option(
@@ -96,7 +97,7 @@ public final class SendCommand implements Callable<Integer> {
     JsonNode answer = api.send("POST", "/api/v1/messages", request);
     String where =
         answer.path("offset").isMissingNode()
-            ? "waits for its time"
+            ? "scheduled for later delivery"
             : "offset " + answer.path("offset").asLong();
     return api.print(
         answer,

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
     name = "tail",
     description = {
       "Follows a topic and prints its new messages, until Ctrl-C.",
-      "Joins no group and moves no offset."
+      "Does not join a consumer group or commit offsets."
     })
 public final class TailCommand implements Callable<Integer> {
 
@@ -63,8 +63,8 @@ public final class TailCommand implements Callable<Integer> {
       if (given > 1 || (given == 0 && exitAtEnd)) {
         throw CliException.usage(
             given > 1
-                ? "there are several places to start"
-                : "--exit-at-end needs a place to start",
+                ? "more than one start position was given"
+                : "--exit-at-end needs a start position",
             "Use one of --from-beginning, --from, --last and --offset.");
       }
       if (offset == null) {
@@ -138,7 +138,9 @@ public final class TailCommand implements Callable<Integer> {
                     jump.path("queue"),
                     broker.isEmpty() ? "" : " of " + broker,
                     jump.path("from"),
-                    deleted ? "its messages were deleted" : "it is shorter",
+                    deleted
+                        ? "its messages were deleted"
+                        : "the offset is beyond the end of the queue",
                     jump.path("to")));
   }
 }

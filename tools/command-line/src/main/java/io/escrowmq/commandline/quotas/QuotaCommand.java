@@ -175,7 +175,7 @@ public final class QuotaCommand extends ParentCommand {
 
   @Command(
       name = "usage",
-      description = "Shows how much of its limits each recently active user and topic uses.")
+      description = "Shows the quota usage of recently active users and topics.")
   int usage(
       @Mixin AdminApiClient api,
       @Option(

@@ -80,7 +80,7 @@ public final class PagedQueries {
   /** Prints a hint if there are more entries. */
   public static void printMoreHint(PrintWriter out, JsonNode answer) {
     if (answer.hasNonNull(NEXT)) {
-      out.println("There are more: raise --limit.");
+      out.println("There are more results: raise --limit.");
     }
   }
 }

@@ -49,13 +49,15 @@ public final class SqlCommand extends ParentCommand {
         names = "--from",
         paramLabel = "oldest|now|TIME",
         description =
-            "Where a new or reset job begins to read (default: oldest, but required to reset a job that began elsewhere; only a TIME reaches into the archive)")
+            "Start position of a new or reset job (default: oldest). Required to reset a"
+                + " job that had another start position. Archived messages are read only with a TIME")
     @Nullable String from;
 
     @Option(
         names = "--as",
         paramLabel = "USER",
-        description = "The user whose permissions the job has (default: you); needs the role ADMIN")
+        description =
+            "Run the job with this user's permissions (default: you); needs the role ADMIN")
     @Nullable String owner;
 
     @Option(names = "--preview", description = "Only check the script and show the effect")
@@ -175,7 +177,7 @@ public final class SqlCommand extends ParentCommand {
     printField(out, "state kept", joined(change.path("keptState")));
     printField(out, "state new", joined(change.path("newState")));
     printField(out, "state dropped", joined(change.path("droppedState")));
-    printField(out, "grows for ever", joined(change.path("unboundedState")));
+    printField(out, "unbounded state", joined(change.path("unboundedState")));
     printField(out, "messages to read", change.path("waiting").asString());
     change.path("warnings").forEach(it -> out.println("warning: " + it.asString()));
   }

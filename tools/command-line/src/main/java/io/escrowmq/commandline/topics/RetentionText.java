@@ -36,7 +36,7 @@ public final class RetentionText {
                   retention.path("compactionLag").asString(),
                   retention.path("tombstoneRetention").asString()));
     }
-    retention.path("ignored").forEach(it -> out.println("Without effect: " + it.asString()));
+    retention.path("ignored").forEach(it -> out.println("Ignored attribute: " + it.asString()));
   }
 
   /** Prints the preview of a change. */

@@ -118,7 +118,7 @@ final class MessageReaderTest {
   void aDoubtfulRecordIsRefusedWithItsLineAndCause() {
     refused("line 2: the line has no key", "a:1\nb\n", "--key-separator=:");
     refused("line 2: the record is not valid JSON", "{'body':1}\n{'body':\n", JSONL);
-    refused("line 1: a message has no field 'tga'", "{'body':1,'tga':'x'}", JSONL);
+    refused("line 1: unknown message field 'tga'", "{'body':1,'tga':'x'}", JSONL);
     refused("line 2: the record has no body", "{'body':1}\n{'key':'k'}", JSONL);
     refused("topic 'other'", "{'topic':'other','body':1}", JSONL);
     refused("cannot choose", "{'queue':1,'body':1}", JSONL);
