@@ -101,7 +101,7 @@ final class FullPropertiesTest {
   void aCheckBackHasAllPropertiesOfTheProducer() {
     FakeConnection producer = new FakeConnection("p");
     fixture.broker.groups().heartbeat(producer, BrokerFixture.producer("p", "producers"));
-    fixture.send(order("orders", MAX_FILLER - 50).property("TRAN_MSG", "true"));
+    fixture.send(order("orders", MAX_FILLER - 46).property("TRAN_MSG", "true"));
 
     await()
         .atMost(Duration.ofMinutes(1))
@@ -111,7 +111,7 @@ final class FullPropertiesTest {
         });
     Message half = producer.pushes(CheckTransaction.class).getFirst().message();
     assertThat(MessageProperties.parse(half.propertiesText()).keySet())
-        .contains("filler", "shop", "PGROUP");
+        .contains("filler", "shop", "PGROUP", "TRAN_MSG");
   }
 
   private static Requests order(String topic, int fillerBytes) {

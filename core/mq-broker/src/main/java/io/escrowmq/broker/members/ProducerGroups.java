@@ -187,17 +187,22 @@ public final class ProducerGroups implements CheckChannel {
   private Message asHalf(CheckRequest checkBack) {
     Message held = checkBack.message();
     int flags = held.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK;
+    String half =
+        MessageProperties.set(
+            held.propertiesText(), MessageProperties.TRANSACTION, Boolean.toString(true));
     String text =
         MessageProperties.set(
-            MessageProperties.set(
-                held.propertiesText(), MessageProperties.TRANSACTION, Boolean.toString(true)),
-            MessageProperties.TRANSACTION_CHECK_TIMES,
-            Integer.toString(checkBack.attempt()));
-    // If there is no room, omit these two properties, because the producer's decision may depend on
-    // any of its own.
+            half, MessageProperties.TRANSACTION_CHECK_TIMES, Integer.toString(checkBack.attempt()));
+    if (!PropertyTrimmer.fits(text)) {
+      // Omit the broker's properties, because the producer's decision may depend on any of its own.
+      // TRACE_ON is as long as TRAN_MSG, which clients need.
+      text =
+          PropertyTrimmer.trim(
+              MessageProperties.remove(half, MessageProperties.TRACE_ON), held.topic());
+    }
     return held.toBuilder()
         .systemFlag(flags | MessageFormat.FLAG_TRANSACTION_PREPARED)
-        .propertiesText(PropertyTrimmer.fits(text) ? text : held.propertiesText())
+        .propertiesText(text)
         .build()
         .stamped(checkBack.handle().b(), checkBack.handle().a(), time.nowMs());
   }
