@@ -34,7 +34,7 @@ final class CsvRecordParser implements RecordParser {
   private List<String> names = List.of();
   private int keyColumn = -1;
 
-  CsvRecordParser(InputText text, InputOptions options) {
+  CsvRecordParser(StrictTextReader text, InputOptions options) {
     this.rows = new CsvRows(text, options.separator());
     this.options = options;
   }
@@ -55,7 +55,7 @@ final class CsvRecordParser implements RecordParser {
   }
 
   private void readHeader(Row row) {
-    names = withoutTrailingBlanks(row.cells(), 0).stream().map(InputText::strip).toList();
+    names = withoutTrailingBlanks(row.cells(), 0).stream().map(StrictTextReader::strip).toList();
     Set<String> seen = new HashSet<>();
     for (String name : names) {
       if (name.isEmpty() || !seen.add(name) || NUMBER_OR_DATE.matcher(name).matches()) {
@@ -124,7 +124,7 @@ final class CsvRecordParser implements RecordParser {
   /** Removes the empty cells that spreadsheets add after the last column. */
   private static List<String> withoutTrailingBlanks(List<String> cells, int keep) {
     int size = cells.size();
-    while (size > keep && InputText.isBlank(cells.get(size - 1))) {
+    while (size > keep && StrictTextReader.isBlank(cells.get(size - 1))) {
       size--;
     }
     return cells.subList(0, size);
@@ -137,7 +137,7 @@ final class CsvRecordParser implements RecordParser {
           "the row has %s cells, but the header has %s".formatted(cells.size(), names.size()),
           "Give each row all cells, and quote a cell that contains the separator. " + HEADER_HINT);
     }
-    if (cells.stream().map(InputText::strip).toList().equals(names)) {
+    if (cells.stream().map(StrictTextReader::strip).toList().equals(names)) {
       throw draft.invalid("the row repeats the header", "Remove the row.");
     }
     return cells;

@@ -23,7 +23,7 @@ final class CsvRows {
   /** Matches a first line such as {@code sep=;}, which tells Excel the file's separator. */
   private static final Pattern DECLARATION = Pattern.compile("(?i)\"?sep=([^\"])\"?");
 
-  private final InputText text;
+  private final StrictTextReader text;
   private final JsonParser parser;
   private final long firstLine;
   private final boolean knowsSeparator;
@@ -35,7 +35,7 @@ final class CsvRows {
    */
   record Row(long line, List<String> cells) {}
 
-  CsvRows(InputText text, Optional<Character> given) {
+  CsvRows(StrictTextReader text, Optional<Character> given) {
     this.text = text;
     Optional<Character> separator = given;
     Matcher declaration = DECLARATION.matcher(text.peekLine());
@@ -98,7 +98,7 @@ final class CsvRows {
         while (parser.nextToken() == JsonToken.VALUE_STRING) {
           cells.add(parser.getString());
         }
-        if (!cells.stream().allMatch(InputText::isBlank)) {
+        if (!cells.stream().allMatch(StrictTextReader::isBlank)) {
           return new Row(line, cells);
         }
       }

@@ -22,7 +22,7 @@ final class JsonLinesParser implements RecordParser {
 
   private static final String AS_LINES = "To send each line as it is, use --format lines.";
 
-  private final InputText text;
+  private final StrictTextReader text;
   private final Optional<String> keyField;
   private final JsonParser parser;
 
@@ -37,7 +37,7 @@ final class JsonLinesParser implements RecordParser {
   private boolean inArray;
   private boolean wholeRecord;
 
-  JsonLinesParser(InputText text, InputOptions options) {
+  JsonLinesParser(StrictTextReader text, InputOptions options) {
     this.text = text;
     this.keyField = Optional.ofNullable(options.keyField);
     this.wholeRecord = options.wholeRecord();

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads each line that is not blank as a body, or as a key and a body. */
-record LineParser(InputText text, Optional<String> keySeparator) implements RecordParser {
+record LineParser(StrictTextReader text, Optional<String> keySeparator) implements RecordParser {
 
   @Override
   public @Nullable MessageDraft next() {

@@ -48,7 +48,7 @@ final class MessageDraft {
    * if it is empty.
    */
   MessageDraft set(MessageField field, String text) {
-    String value = field == MessageField.BODY ? text : InputText.strip(text);
+    String value = field == MessageField.BODY ? text : StrictTextReader.strip(text);
     if (value.isEmpty() && field != MessageField.BODY) {
       return this;
     }
@@ -65,7 +65,7 @@ final class MessageDraft {
    * record.
    */
   MessageDraft recordKey(String key) {
-    if (InputText.isBlank(key)) {
+    if (StrictTextReader.isBlank(key)) {
       throw invalid("the key is empty", "Give every record a key.");
     }
     return set(MessageField.KEYS, key).set(MessageField.ORDERING_KEY, key);

@@ -19,7 +19,7 @@ public final class MessageReader {
    */
   public MessageReader(
       InputStream in, InputOptions options, String topic, MetadataOptions metadata) {
-    InputText text = new InputText(in, Optional.ofNullable(options.encoding));
+    StrictTextReader text = new StrictTextReader(in, Optional.ofNullable(options.encoding));
     Format format =
         options
             .namedFormat()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * reader returns all text before an invalid byte, so that the error names the right line. Lines end
  * with LF, CRLF or CR. Not thread-safe.
  */
-final class InputText extends Reader {
+final class StrictTextReader extends Reader {
 
   /**
    * The maximum number of characters in a record: enough for a body of 4 MiB in Base64, or with
@@ -46,7 +46,7 @@ final class InputText extends Reader {
    * @param declared the encoding, unless a byte-order mark names one; empty to detect UTF-8 or
    *     UTF-16
    */
-  InputText(InputStream in, Optional<Charset> declared) {
+  StrictTextReader(InputStream in, Optional<Charset> declared) {
     this.in = in;
     this.declared = declared;
   }
