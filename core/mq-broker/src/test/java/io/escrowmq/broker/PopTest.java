@@ -214,6 +214,22 @@ final class PopTest {
   }
 
   @Test
+  void aFailedExpiryCheckIsRetriedAfterASecond() {
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 0));
+    send("poison");
+    assertThat(member.pop(1, MINUTE)).hasSize(1);
+
+    fixture.storage.failLogWith(new IllegalStateException("unreadable"));
+    fixture.pass(Duration.ofMillis(MINUTE));
+    fixture.storage.failLogWith(null);
+    fixture.pass(Duration.ofMillis(999));
+    assertThat(member.deadLetters()).isEmpty();
+
+    fixture.pass(Duration.ofMillis(1));
+    assertThat(member.deadLetters()).hasSize(1);
+  }
+
+  @Test
   void everythingSurvivesARestart() {
     send("a", "b", "c", "d");
     List<Got> got = member.pop(3, MINUTE);

@@ -28,6 +28,7 @@ final class PopQueue {
   private static final Logger LOG = LoggerFactory.getLogger(PopQueue.class);
 
   private static final int MAX_EXPIRED_PER_TICK = 256;
+  private static final long EXPIRY_RETRY_DELAY_MS = 1_000;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final String group;
@@ -89,6 +90,7 @@ final class PopQueue {
     private boolean ordered;
     private boolean wakeWaiters;
     private long expiryCheckAtMs = NEVER;
+    private boolean expiryCheckFailed;
     private int reportedInFlight;
 
     private Round(PopStateWriter writer) {
@@ -314,15 +316,28 @@ final class PopQueue {
 
     private boolean processExpiredLeases() {
       expiryCheckAtMs = NEVER;
+      try {
+        expireLeases();
+        expiryCheckFailed = false;
+      } catch (RuntimeException e) {
+        dependencies.counters().errors.increment();
+        if (!expiryCheckFailed) {
+          LOG.warn("cannot expire the leases of group {} in queue {}; retrying", group, queue, e);
+        }
+        expiryCheckFailed = true;
+      }
+      return true;
+    }
+
+    private void expireLeases() {
       PopQueueState state = dependencies.closed().getAsBoolean() ? null : loadedOrNull();
       if (state == null) {
-        return true;
+        return;
       }
       long now = readContext.steadyMs();
       apply(state, reader.exhausted(state, state.due(now, MAX_EXPIRED_PER_TICK)));
       wakeWaiters |= state.dueCount(now) > 0;
       state.markNotified(now);
-      return true;
     }
 
     private void apply(PopQueueState state, PopPlan plan) {
@@ -446,7 +461,9 @@ final class PopQueue {
       OptionalLong next = state.nextExpiry();
       if (next.isPresent() && next.getAsLong() < expiryCheckAtMs) {
         expiryCheckAtMs = next.getAsLong();
-        long leftMs = Math.max(0, expiryCheckAtMs - readContext.steadyMs());
+        // After a failure the same lease is still due, so an immediate check would spin.
+        long minDelayMs = expiryCheckFailed ? EXPIRY_RETRY_DELAY_MS : 0;
+        long leftMs = Math.max(minDelayMs, expiryCheckAtMs - readContext.steadyMs());
         readContext
             .runtime()
             .scheduler()
