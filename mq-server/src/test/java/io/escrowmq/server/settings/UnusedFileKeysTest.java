@@ -94,6 +94,17 @@ final class UnusedFileKeysTest {
         .satisfies(problem -> assertThat(problem.remedy()).contains("'key: value'"));
   }
 
+  @Test
+  void stackTracesAreEnabledOnlyByASystemProperty() throws IOException {
+    System.setProperty("escrowmq.stack-traces", "true");
+    try {
+      assertThat(problems("a.properties", "server.port=0")).isEmpty();
+      assertThat(problems("a.properties", "escrowmq.stack-traces=true")).hasSize(1);
+    } finally {
+      System.clearProperty("escrowmq.stack-traces");
+    }
+  }
+
   private List<NodeStartException> problems(String name, String text) throws IOException {
     return SettingsReport.of(Files.writeString(directory.resolve(name), text)).problems();
   }

@@ -54,7 +54,7 @@ final class KubernetesServiceLinks {
     Map<String, Object> others = new HashMap<>();
     all.forEach((name, value) -> {
       String variable = String.valueOf(name);
-      if (!catalog.knowsVariable(variable) || !isLink(variable, String.valueOf(value))) {
+      if (!isLink(variable, String.valueOf(value)) || !catalog.knowsVariable(variable)) {
         others.put(variable, value);
       }
     });

@@ -53,7 +53,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
       }
       if (source instanceof EnumerablePropertySource<?> enumerable) {
         for (String name : enumerable.getPropertyNames()) {
-          if (!CLIENT_KEYS.matcher(name).matches()) {
+          if (!CLIENT_KEYS.matcher(name).matches() && !isCommandProperty(source, name)) {
             check(source, name, problems);
           }
         }
@@ -131,6 +131,12 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
             catalog
                 .nearest(prefixed)
                 .filter(key -> SpellingSuggestions.distance(prefixed, key) <= MAX_TYPOS));
+  }
+
+  /** Whether the key is the system property that makes a failed command print its stack trace. */
+  private static boolean isCommandProperty(PropertySource<?> source, String name) {
+    return name.equals("escrowmq.stack-traces")
+        && source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
   }
 
   private static boolean isServiceLink(PropertySource<?> source, String name) {
