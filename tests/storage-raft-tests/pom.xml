@@ -20,10 +20,10 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: the modules that the server needs are built first. -->
+    <!-- Only for the build order: these tests use the processor that is idle while the last server modules are built. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
-      <artifactId>mq-server</artifactId>
+      <artifactId>command-line</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <exclusions>

@@ -20,20 +20,6 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: the modules that the server needs are built first. -->
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>mq-server</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>tx-coordinator</artifactId>

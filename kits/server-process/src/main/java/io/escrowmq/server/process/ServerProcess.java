@@ -33,7 +33,7 @@ public final class ServerProcess implements AutoCloseable {
    */
   private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(4);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
   private static final int LOG_TAIL_LINES = 40;
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 32_000;
