@@ -376,7 +376,7 @@ final class AccessTest {
     for (int code : Set.of(3001, 3002, 3003, 3006, 3007, 3008)) {
       Received answer = chief.call(client, code, EveryRequest.fields(), EveryRequest.body(code));
       assertThat(answer.code()).as("request %s", code).isEqualTo(NO_PERMISSION);
-      assertThat(answer.command().remark()).contains("only super users");
+      assertThat(answer.command().remark()).contains("the role ADMIN is required");
     }
   }
 
