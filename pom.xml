@@ -192,6 +192,8 @@
     <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
     <!-- Tests create files with non-ASCII names, for which Java needs a UTF-8 locale. -->
     <test.locale>C.UTF-8</test.locale>
+    <!-- JVMs for a module's unit tests. A slow module that most others wait for sets 2, so that no processor is idle. -->
+    <test.forks>1</test.forks>
     <test.time-limit>10 m</test.time-limit>
     <test.module-seconds>2400</test.module-seconds>
     <!--
@@ -728,6 +730,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm-args}</argLine>
             <environmentVariables>
               <LC_ALL>${test.locale}</LC_ALL>

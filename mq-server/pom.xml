@@ -14,6 +14,10 @@
   <name>EscrowMQ :: mq-server</name>
   <description>The server: a Spring Boot application that runs one node.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->

@@ -14,6 +14,10 @@
   <name>EscrowMQ :: storage-commitlog</name>
   <description>The default storage engine: one sequential log and the views built from it.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

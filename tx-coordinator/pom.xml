@@ -14,6 +14,10 @@
   <name>EscrowMQ :: tx-coordinator</name>
   <description>The transaction state machine and check-back scheduling.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -14,6 +14,10 @@
   <name>EscrowMQ :: mq-broker</name>
   <description>Topics, groups, delivery, retry and dead letters, delay, ordering and filtering; no network.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -14,6 +14,10 @@
   <name>EscrowMQ :: protocol-mqtt</name>
   <description>MQTT 3.1.1 and 5.0 over TCP, TLS and WebSocket, as an adapter over the protocol SPI.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
