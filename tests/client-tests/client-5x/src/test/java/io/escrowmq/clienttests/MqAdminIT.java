@@ -228,6 +228,24 @@ final class MqAdminIT {
     clients.inbox(group, topic, "*").awaitExactly(List.of("one", "two"));
   }
 
+  /** Runs the commands of "Consumer groups" in docs/operating/command-line.md. */
+  @Test
+  void aQueueIsResetToAnOffset() throws Exception {
+    String topic = clients.topic(1);
+    String group = clients.name("exact");
+    for (String body : List.of("one", "two", "three")) {
+      clients.producer().send(message(topic, body));
+    }
+    admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-r", "5", "-o", "true");
+
+    String reset =
+        "resetOffsetByTime -b %s -g %s -t %s -q 0 -o 1 -s now"
+            .formatted(brokerAddress(), group, topic);
+    admin.run(reset.split(" ", -1));
+
+    assertThat(offset(group, topic)).isEqualTo(1);
+  }
+
   @Test
   void aRunningGroupGoesBack() throws Exception {
     String topic = clients.topic(1);
