@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.sql.operator.TranslationContext;
 import io.escrowmq.sql.row.JavaValues;
 import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.script.ScriptDefects.Defect;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.sql.table.BodyCodec;
@@ -32,17 +33,20 @@ public final class CompiledScript {
   private final Map<String, BodyCodec> codecs = new HashMap<>();
   private final List<SqlOutput> outputs;
   private final List<String> warnings;
+  private final List<Defect> defects;
 
   CompiledScript(
       Topology topology,
       TranslationContext translation,
       Map<String, TableDefinition> tables,
       List<SqlOutput> outputs,
-      List<String> warnings) {
+      List<String> warnings,
+      List<Defect> defects) {
     this.topology = topology;
     this.translation = translation;
     this.outputs = outputs;
     this.warnings = warnings;
+    this.defects = defects;
     tables.forEach((name, table) -> codecs.put(name, new BodyCodec(table, translation.settings())));
   }
 
@@ -133,6 +137,17 @@ public final class CompiledScript {
 
   public List<String> warnings() {
     return warnings;
+  }
+
+  /**
+   * Returns the constructs that can give wrong results, each of which is also among the {@link
+   * #warnings}. The server refuses to apply a script with a defect; an application can do the same
+   * by throwing the first one.
+   */
+  public List<SqlScriptException> defects() {
+    return defects.stream()
+        .map(it -> new SqlScriptException(it.position(), it.reason(), null))
+        .toList();
   }
 
   long filteredRows() {

@@ -13,6 +13,7 @@ import io.escrowmq.sql.script.ColumnDefinition;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ParsedScript;
 import io.escrowmq.sql.script.QueryParser;
+import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptStatement;
 import io.escrowmq.sql.script.TableDefinition;
@@ -40,6 +41,7 @@ final class ScriptCompiler {
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
   private final Map<String, SqlOutput> outputs = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
+  private final ScriptDefects defects = new ScriptDefects();
 
   ScriptCompiler(
       String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
@@ -88,6 +90,7 @@ final class ScriptCompiler {
   CompiledScript compile() {
     script.tables().forEach(it -> tables.put(it.name(), planner.addTable(it)));
     for (ScriptStatement statement : script.statements()) {
+      defects.beginStatement(statement.position());
       try {
         translate(statement);
       } catch (InvalidScriptException e) {
@@ -113,8 +116,14 @@ final class ScriptCompiler {
     }
     context.finish();
     warnOfUnusedParts();
+    defects.list().forEach(it -> warn(it.position(), it.reason()));
     return new CompiledScript(
-        topology, context, tables, List.copyOf(outputs.values()), List.copyOf(warnings));
+        topology,
+        context,
+        tables,
+        List.copyOf(outputs.values()),
+        List.copyOf(warnings),
+        defects.list());
   }
 
   /**

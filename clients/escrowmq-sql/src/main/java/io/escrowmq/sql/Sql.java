@@ -6,6 +6,8 @@ import io.escrowmq.sql.table.TableInference;
 import io.escrowmq.streams.Topology;
 import java.util.Comparator;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compiles SQL scripts to stream topologies. {@code docs/sql-reference.md} describes the language.
@@ -14,6 +16,8 @@ import java.util.List;
 public final class Sql {
   /** The maximum size of a script in UTF-8. */
   public static final int MAX_SCRIPT_BYTES = ScriptParser.MAX_SCRIPT_BYTES;
+
+  private static final Logger log = LoggerFactory.getLogger(Sql.class);
 
   private Sql() {}
 
@@ -33,15 +37,21 @@ public final class Sql {
   }
 
   /**
-   * Compiles a script.
+   * Compiles a script, and logs a warning for each of its {@link CompiledScript#defects}.
    *
    * @param job 1 to 48 letters, digits, {@code -} and {@code _}
    * @throws SqlScriptException if the script is invalid
    * @throws IllegalArgumentException if the job's name or a function's declaration is invalid
    */
   public static CompiledScript compile(String job, String script, List<SqlFunction> functions) {
-    return SqlScriptException.reporting(
-        () -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
+    CompiledScript compiled =
+        SqlScriptException.reporting(
+            () -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
+    compiled
+        .defects()
+        .forEach(
+            it -> log.warn("the script of {} can give wrong results: {}", job, it.getMessage()));
+    return compiled;
   }
 
   /**

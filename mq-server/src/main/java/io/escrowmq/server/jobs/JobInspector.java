@@ -80,6 +80,7 @@ record JobInspector(
         counts.stream().mapToLong(TaskRow.Counts::failed).sum(),
         counts.stream().mapToLong(TaskRow.Counts::late).sum(),
         missingTopics(),
+        report.map(JobReport::defects).orElse(List.of()),
         deliveries);
   }
 

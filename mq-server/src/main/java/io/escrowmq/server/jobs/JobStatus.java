@@ -1,5 +1,7 @@
 package io.escrowmq.server.jobs;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Collections;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param failed the number of rows that the queries have skipped or turned into dead letters
  * @param late the number of rows that went to the topic of late rows
  * @param missingTopics the topics that the job reads and that do not exist
+ * @param defects the causes for which the running job can give wrong results, and would be refused
+ *     as a new job
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record JobStatus(
@@ -35,10 +39,16 @@ public record JobStatus(
     long failed,
     long late,
     List<String> missingTopics,
+    List<String> defects,
     List<DeliveryStatus> deliveries) {
 
   static final String HALF_APPLIED_ERROR =
       "the last change is in progress or was interrupted; if this state persists, repeat the change";
+
+  /** Accepts the status from a server of a release that reports no defects. */
+  public JobStatus {
+    defects = requireNonNullElse(defects, List.of());
+  }
 
   /**
    * The delivery of one table.
@@ -109,6 +119,7 @@ public record JobStatus(
         newest.missingTopics.stream()
             .filter(topic -> parts.stream().allMatch(it -> it.missingTopics.contains(topic)))
             .toList(),
+        parts.stream().flatMap(it -> it.defects.stream()).distinct().toList(),
         List.copyOf(deliveries.values()));
   }
 }

@@ -112,6 +112,10 @@ public record Finding(
     JOB_DELIVERY_FAILING(Severity.ACT),
     /** Rows of an SQL job have come too late for its results within the last hour. */
     JOB_LATE_ROWS(Severity.LOOK),
+    /**
+     * An SQL job runs a script that can give wrong results, and that would be refused as a new job.
+     */
+    JOB_DEFECT(Severity.LOOK),
     /** The file with the destinations of SQL jobs has become missing or invalid. */
     DESTINATIONS_FILE_UNUSABLE(Severity.ACT),
     /** A group has unconsumed messages and no consumer. */

@@ -66,6 +66,15 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
           "Job " + job.name() + " is not running: " + job.error(),
           link);
     }
+    if (!job.defects().isEmpty()) {
+      inspection.add(
+          Code.JOB_DEFECT,
+          null,
+          job.name(),
+          null,
+          "Job " + job.name() + " can give wrong results: " + String.join(". ", job.defects()),
+          link);
+    }
     for (JobStatus.DeliveryStatus delivery : job.deliveries()) {
       Long sinceMs =
           delivery.errorSince() == null ? null : (Long) delivery.errorSince().toEpochMilli();

@@ -25,7 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class JobInstance {
   private final Thread thread;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Map<String, DeliveryConsumer> deliveries = new ConcurrentHashMap<>();
+  private final Set<String> defects = new CopyOnWriteArraySet<>();
   private volatile @Nullable Streams streams;
   private volatile boolean started;
   private volatile String startError = "";
@@ -97,7 +100,7 @@ final class JobInstance {
             .flatMap(it -> it.lastError().filter(text -> !it.warning().equals(Optional.of(text))))
             .orElse(startError);
     return new WorkerReport.JobReport(
-        job.version(), started && stopping.getCount() > 0, error, reports);
+        job.version(), started && stopping.getCount() > 0, error, reports, List.copyOf(defects));
   }
 
   private void retryUntilStopped() {
@@ -120,6 +123,7 @@ final class JobInstance {
 
   private void run(EscrowClient client) throws InterruptedException {
     CompiledScript script = Sql.compile(job.name(), job.script(), functions);
+    script.defects().forEach(it -> defects.add(it.getMessage()));
     try (Streams running =
         script.topology().map(it -> startQueries(client, script, it)).orElse(null)) {
       streams = running;

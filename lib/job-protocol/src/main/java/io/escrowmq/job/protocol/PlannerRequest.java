@@ -2,7 +2,9 @@ package io.escrowmq.job.protocol;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request from the server to the planner, the child process that compiles and tries SQL scripts.
@@ -14,8 +16,12 @@ public sealed interface PlannerRequest {
   /**
    * Compiles the script of a job, and warns if the session's sampled messages do not match the
    * declared tables.
+   *
+   * @param continued the stored job whose state the script takes over; null for a new job or a
+   *     reset
    */
-  record Compile(long session, String job, String script) implements PlannerRequest {}
+  record Compile(long session, String job, String script, @Nullable StoredJob continued)
+      implements PlannerRequest {}
 
   /** Checks that a destination database can store the rows that a script delivers to it. */
   record CheckDatabase(

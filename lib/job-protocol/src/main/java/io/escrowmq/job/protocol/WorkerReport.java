@@ -1,5 +1,6 @@
 package io.escrowmq.job.protocol;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,9 +16,14 @@ public record WorkerReport(long assignmentNumber, Map<String, JobReport> jobs) {
    *
    * @param error why the job makes no progress; otherwise empty
    * @param deliveries by table name
+   * @param defects the causes for which the server would refuse to apply the job
    */
   public record JobReport(
-      long version, boolean started, String error, Map<String, DeliveryReport> deliveries) {}
+      long version,
+      boolean started,
+      String error,
+      Map<String, DeliveryReport> deliveries,
+      List<String> defects) {}
 
   /**
    * The status of one delivery since the job's last start.

@@ -93,7 +93,11 @@ final class JobChangeService {
     JobChangeResult result;
     try (PlannerSession planner = supervisor.planner().open()) {
       PlannerRequest compile =
-          new PlannerRequest.Compile(planner.id(), name, ScriptText.normalize(change.script()));
+          new PlannerRequest.Compile(
+              planner.id(),
+              name,
+              ScriptText.normalize(change.script()),
+              revision.continued().orElse(null));
       job =
           revision.next(
               name,

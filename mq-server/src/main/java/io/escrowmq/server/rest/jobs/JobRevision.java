@@ -41,7 +41,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
    * Returns the stored job if the new version keeps its state and offsets; empty for a new job or a
    * reset.
    */
-  private Optional<StoredJob> continued() {
+  Optional<StoredJob> continued() {
     return before.filter(_ -> !change.resets());
   }
 

@@ -240,6 +240,8 @@ public final class SqlCommand extends ParentCommand {
 
   private static void printProblems(PrintWriter out, JsonNode job) {
     String name = job.path("name").asString();
+    job.path("defects")
+        .forEach(it -> printField(out, "defect", TerminalText.singleLine(it.asString())));
     printField(out, "missing topics", joined(job.path("missingTopics")));
     if (job.path("failed").asLong(0) > 0) {
       printField(

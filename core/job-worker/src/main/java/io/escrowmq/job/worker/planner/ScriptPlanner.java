@@ -7,6 +7,7 @@ import io.escrowmq.job.worker.delivery.DatabaseSink;
 import io.escrowmq.job.worker.delivery.DeliveredTable;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.CompiledScript;
 import io.escrowmq.sql.Sql;
@@ -113,6 +114,12 @@ public final class ScriptPlanner {
 
   private PlannerResponse compile(PlannerRequest.Compile request) {
     CompiledScript script = Sql.compile(request.job(), request.script(), functions);
+    StoredJob continued = request.continued();
+    // The stored script is accepted again, so that an interrupted change can be completed.
+    if (!script.defects().isEmpty()
+        && (continued == null || !continued.script().equals(request.script()))) {
+      throw script.defects().getFirst();
+    }
     List<JobDelivery> deliveries =
         script.outputs().stream()
             .filter(it -> it.options().containsKey("deliver-to"))

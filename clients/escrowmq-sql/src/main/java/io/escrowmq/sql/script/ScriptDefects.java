@@ -1,0 +1,32 @@
+package io.escrowmq.sql.script;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects the defects of a script: constructs that can give wrong results, but that a release has
+ * accepted. A script with a defect still compiles, so that stored jobs and applications keep
+ * running after an upgrade; the server refuses to apply such a script. Not thread-safe.
+ */
+public final class ScriptDefects {
+  private final Set<Defect> defects = new LinkedHashSet<>();
+  private ScriptPosition statement = ScriptPosition.START;
+
+  /** One defect; {@code reason} states the cause and the remedy. */
+  public record Defect(ScriptPosition position, String reason) {}
+
+  /** Sets the position of the following defects whose own position is unknown. */
+  public void beginStatement(ScriptPosition position) {
+    statement = position;
+  }
+
+  /** Records a defect. The caller goes on to compile the construct. */
+  public void add(ScriptPosition position, String reason) {
+    defects.add(new Defect(position.or(statement), reason));
+  }
+
+  public List<Defect> list() {
+    return List.copyOf(defects);
+  }
+}
