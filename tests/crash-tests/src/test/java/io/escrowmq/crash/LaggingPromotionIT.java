@@ -1,5 +1,6 @@
 package io.escrowmq.crash;
 
+import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.ClientException;

@@ -73,6 +73,17 @@ final class DatabaseProcess {
     }
   }
 
+  /** Runs a query as the administrator, and returns the first value. */
+  String value(String query) {
+    try (Connection connection = DriverManager.getConnection(url(""));
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      return row.next() ? String.valueOf(row.getString(1)) : "";
+    } catch (SQLException e) {
+      throw new IllegalStateException("the test database failed to execute " + query, e);
+    }
+  }
+
   /** Creates the system tables. */
   void install() {
     List<String> command = new ArrayList<>(binaries.installer());

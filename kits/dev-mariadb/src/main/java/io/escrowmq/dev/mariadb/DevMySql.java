@@ -14,7 +14,7 @@ public final class DevMySql implements AutoCloseable {
   /** The URL parameters of a user with exactly the privileges that the manual lists. */
   public static final String CREDENTIALS = "user=mq&password=mq%26password";
 
-  private static final String PRIVILEGES =
+  static final String PRIVILEGES =
       "select, insert, update, delete, create, alter, index, drop, create view, show view";
 
   private final DatabaseProcess server =

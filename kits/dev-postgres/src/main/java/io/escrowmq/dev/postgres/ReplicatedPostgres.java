@@ -1,5 +1,6 @@
-package io.escrowmq.crash;
+package io.escrowmq.dev.postgres;
 
+import java.util.concurrent.Callable;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,23 +12,22 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /**
  * A PostgreSQL primary and its synchronous or asynchronous standby, from the packages installed on
- * this machine. Failover uses PostgreSQL's own tools, as an administrator would.
+ * this machine. Failover uses PostgreSQL's own tools, as an administrator would. Not thread-safe.
  */
-final class ReplicatedPostgres implements AutoCloseable {
+public final class ReplicatedPostgres implements AutoCloseable {
 
   private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
-  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
+  private static final long AWAIT_TIMEOUT_MS = 120_000;
+  private static final long POLL_MS = 20;
 
   private final Path programs;
   private final Path home;
@@ -36,7 +36,7 @@ final class ReplicatedPostgres implements AutoCloseable {
   private int primary;
 
   /** Starts both servers, and waits until the standby has caught up. */
-  ReplicatedPostgres(Path programs, boolean synchronous) throws Exception {
+  public ReplicatedPostgres(Path programs, boolean synchronous) throws Exception {
     this.synchronous = synchronous;
     this.programs = programs;
     this.home = Path.of(run("mktemp", "-d", "-t", "postgres-XXXXXX").strip());
@@ -56,7 +56,7 @@ final class ReplicatedPostgres implements AutoCloseable {
    * Returns the directory with the programs of the newest PostgreSQL that Debian's packages have
    * installed.
    */
-  static Optional<Path> programs() throws IOException {
+  public static Optional<Path> programs() throws IOException {
     if (!Files.isDirectory(VERSIONS)) {
       return Optional.empty();
     }
@@ -74,7 +74,7 @@ final class ReplicatedPostgres implements AutoCloseable {
   }
 
   /** Returns a JDBC URL with both servers. The current standby may come first. */
-  String url() {
+  public String url() {
     return String.format(
         Locale.ROOT,
         "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres?user=postgres&currentSchema=store",
@@ -83,25 +83,58 @@ final class ReplicatedPostgres implements AutoCloseable {
   }
 
   /** Stops the replication to the standby. */
-  void cutOffStandby() throws SQLException {
+  public void cutOffStandby() throws Exception {
     sql(1 - primary, "alter system set primary_conninfo = ''");
     sql(1 - primary, "select pg_reload_conf()");
-    Awaitility.await("the standby to disconnect")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> sql("select count(*) from pg_stat_replication").equals("0"));
+    await("the standby to disconnect", () -> sql("select count(*) from pg_stat_replication").equals("0"));
   }
 
   /** Kills the primary, as if its machine were lost, and promotes the standby. */
-  void losePrimary() throws Exception {
+  public void losePrimary() throws Exception {
     long postmaster = Long.parseLong(Files.readAllLines(pidFile(primary)).getFirst());
     ProcessHandle server = ProcessHandle.of(postmaster).orElseThrow();
     List<ProcessHandle> all = new ArrayList<>(List.of(server));
     server.descendants().forEach(all::add);
     all.forEach(ProcessHandle::destroyForcibly);
-    Awaitility.await("the end of the primary")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> all.stream().noneMatch(ProcessHandle::isAlive));
+    await("the end of the primary", () -> all.stream().noneMatch(ProcessHandle::isAlive));
     Files.delete(pidFile(primary));
+    promote();
+  }
+
+  /**
+   * Changes the roles without losing a commit. The former primary restarts as a standby, which ends
+   * its sessions, and applies nothing until {@link #addStandby}. Needs an asynchronous standby.
+   */
+  public void switchOver() throws Exception {
+    int former = primary;
+    sql("alter system set primary_conninfo = '" + connectionInfo(1 - former) + "'");
+    // A fast shutdown sends the whole log to the connected standby.
+    run(program("pg_ctl"), "-D", data(former), "-m", "fast", "-w", "stop");
+    promote();
+    run("touch", data(former) + "/standby.signal");
+    start(former);
+    sql(former, "select pg_wal_replay_pause()");
+  }
+
+  /**
+   * Like {@link #switchOver}, but the former primary only becomes read-only, as in a blue/green
+   * deployment. Its sessions stay open, except those that were in a transaction.
+   */
+  public void switchOverKeepingSessions() throws Exception {
+    sql("alter system set default_transaction_read_only = on");
+    sql("select pg_reload_conf()");
+    await("the read-only mode", () -> sql("show transaction_read_only").equals("on"));
+    String endWriters =
+        "select count(pg_terminate_backend(pid)) from pg_stat_activity"
+            + " where backend_type = 'client backend' and xact_start < '" + sql("select now()") + "'";
+    await("the end of writable transactions", () -> sql(endWriters).equals("0"));
+    String caughtUp =
+        "select pg_last_wal_receive_lsn() >= '" + sql("select pg_current_wal_flush_lsn()") + "'";
+    await("the standby to catch up", () -> sql(1 - primary, caughtUp).equals("t"));
+    promote();
+  }
+
+  private void promote() throws Exception {
     primary = 1 - primary;
     run(program("pg_ctl"), "-D", data(primary), "-w", "promote");
     // Otherwise the new primary would wait for a synchronous standby, which does not exist yet.
@@ -110,15 +143,16 @@ final class ReplicatedPostgres implements AutoCloseable {
   }
 
   /** Recreates the former primary as the standby, and waits until it replicates. */
-  void addStandby() throws Exception {
+  public void addStandby() throws Exception {
     int standby = 1 - primary;
+    stop(standby);
     run("rm", "-rf", data(standby));
     run(
         program("pg_basebackup"),
         "-D",
         data(standby),
         "-d",
-        "host=127.0.0.1 user=postgres port=" + ports.get(primary),
+        connectionInfo(primary),
         "-R",
         "--no-sync",
         "-X",
@@ -131,9 +165,7 @@ final class ReplicatedPostgres implements AutoCloseable {
       sql("select pg_reload_conf()");
     }
     String state = "select sync_state from pg_stat_replication where state = 'streaming'";
-    Awaitility.await("a standby")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> sql(state).equals(synchronous ? "sync" : "async"));
+    await("a standby", () -> sql(state).equals(synchronous ? "sync" : "async"));
   }
 
   private void start(int server) throws Exception {
@@ -153,6 +185,25 @@ final class ReplicatedPostgres implements AutoCloseable {
         "start");
   }
 
+  private void stop(int server) throws IOException {
+    if (Files.exists(pidFile(server))) {
+      run(program("pg_ctl"), "-D", data(server), "-m", "immediate", "-w", "stop");
+    }
+  }
+
+  private static void await(String subject, Callable<Boolean> condition) throws Exception {
+    for (long waitedMs = 0; !condition.call(); waitedMs += POLL_MS) {
+      if (waitedMs >= AWAIT_TIMEOUT_MS) {
+        throw new IllegalStateException("timed out waiting for " + subject);
+      }
+      Thread.sleep(POLL_MS);
+    }
+  }
+
+  private String connectionInfo(int server) {
+    return "host=127.0.0.1 user=postgres port=" + ports.get(server);
+  }
+
   private String program(String name) {
     return programs.resolve(name).toString();
   }
@@ -166,7 +217,7 @@ final class ReplicatedPostgres implements AutoCloseable {
   }
 
   /** Runs a statement on the primary, and returns the first value of its result. */
-  String sql(String statement) throws SQLException {
+  public String sql(String statement) throws SQLException {
     return sql(primary, statement);
   }
 
@@ -190,7 +241,7 @@ final class ReplicatedPostgres implements AutoCloseable {
    * Runs a command. If this process is root, uses the account {@code postgres}, because PostgreSQL
    * refuses to run as root.
    */
-  private static String run(String... command) throws Exception {
+  private static String run(String... command) throws IOException {
     List<String> whole = new ArrayList<>();
     if (System.getProperty("user.name").equals("root")) {
       whole.addAll(List.of("runuser", "-u", "postgres", "--"));
@@ -205,7 +256,7 @@ final class ReplicatedPostgres implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start()
-              .waitFor();
+              .onExit().join().exitValue();
       String said = Files.readString(output);
       if (status != 0) {
         throw new IOException(whole + " failed: " + said);
@@ -217,11 +268,9 @@ final class ReplicatedPostgres implements AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
+  public void close() throws IOException {
     for (int server = 0; server < ports.size(); server++) {
-      if (Files.exists(pidFile(server))) {
-        run(program("pg_ctl"), "-D", data(server), "-m", "immediate", "-w", "stop");
-      }
+      stop(server);
     }
     run("rm", "-rf", home.toString());
   }
