@@ -1,6 +1,7 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.TableSchema;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -113,20 +114,19 @@ public final class Inbox {
   private <X extends Exception> boolean once(DataSource database, InboxEntry entry, Work<X> work)
       throws X, SQLException {
     try (Connection connection = database.getConnection()) {
+      PooledConnections.correctAutoCommit(connection);
       boolean before = connection.getAutoCommit();
       connection.setAutoCommit(false);
-      boolean complete = false;
+      boolean first;
       try {
-        boolean first = once(connection, entry, work);
+        first = once(connection, entry, work);
         connection.commit();
-        complete = true;
-        return first;
-      } finally {
-        // After a failed rollback, enabling auto-commit would commit the partial work.
-        if (complete || rollBack(connection)) {
-          connection.setAutoCommit(before);
-        }
+      } catch (Exception | Error e) { // any exception of the application
+        PooledConnections.rollBack(connection, before, e);
+        throw e;
       }
+      connection.setAutoCommit(before);
+      return first;
     }
   }
 

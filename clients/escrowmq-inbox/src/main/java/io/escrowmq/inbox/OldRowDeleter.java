@@ -1,5 +1,6 @@
 package io.escrowmq.inbox;
 
+import io.escrowmq.tables.PooledConnections;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -116,16 +117,11 @@ final class OldRowDeleter {
   private int run(DataSource database, Duration olderThan, Deletion deletion) throws SQLException {
     // The clock is read first, because a connection may take long to get.
     long startMs = clock.millis();
-    try (Connection connection = database.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(true);
-      try {
-        return deletion.run(
-            connection, Math.min(startMs, databaseMs(connection)) - olderThan.toMillis());
-      } finally {
-        connection.setAutoCommit(autoCommit);
-      }
-    }
+    return PooledConnections.withAutoCommit(
+        database,
+        connection ->
+            deletion.run(
+                connection, Math.min(startMs, databaseMs(connection)) - olderThan.toMillis()));
   }
 
   /** Returns the database's time, or 0 if the table has no rows. */

@@ -1,5 +1,6 @@
 package io.escrowmq.inbox;
 
+import io.escrowmq.tables.DatabaseVendor;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -37,8 +38,11 @@ public final class PostgresFence {
         and pronargs < 2 and has_function_privilege(oid, 'execute')
       """;
 
+  /** Claims nothing on a former primary, or in a session with a stricter isolation level. */
   private static final String CLAIM =
-      "select case when pg_try_advisory_xact_lock(?)"
+      "select case when current_setting('transaction_isolation') = 'read committed' and not "
+          + DatabaseVendor.POSTGRESQL.readOnlyCondition()
+          + " and pg_try_advisory_xact_lock(?)"
           + " and not exists (select from %s where step_id = ?) then txid_current() end";
 
   /**
@@ -97,8 +101,8 @@ public final class PostgresFence {
    * Locks a step that has no row, until the transaction ends. Does not wait.
    *
    * @param connection a connection with auto-commit off
-   * @return the id of the transaction; empty if the step has a row or is locked, in which case use
-   *     {@link #awaitClaim} and {@link Fence#lock}
+   * @return the id of the transaction; empty if the step has a row or is locked, or the session is
+   *     unsuitable, in which case use {@link #awaitClaim} and {@link Fence#lock}
    */
   public OptionalLong claim(Connection connection, String stepId) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(claimSql)) {

@@ -1,6 +1,11 @@
 package io.escrowmq.journal;
 
+import static io.escrowmq.tables.PooledConnections.withAutoCommit;
+import static io.escrowmq.tables.PooledConnections.withReadCommitted;
+
 import io.escrowmq.inbox.Work;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -35,7 +40,7 @@ public final class Journal {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
   private static final int STATEMENT_SECONDS = 3;
-  private static final String INTEGRITY = "23";
+  private static final String VALUES = "values (?, ?)";
   private static final String COMMITTED = "C";
   private static final String ROLLED_BACK = "R";
   private static final String NAMED = "J";
@@ -92,16 +97,16 @@ public final class Journal {
     if (isPostgres(connection)) {
       // On PostgreSQL, use "on conflict" instead of a savepoint. A savepoint needs a round trip and
       // costs as much as writing the row.
-      if (insert(connection, key, COMMITTED, " on conflict do nothing") == 0) {
+      if (insert(connection, key, COMMITTED, VALUES + " on conflict do nothing") == 0) {
         throw new LateCommitException(key);
       }
       return;
     }
     Savepoint before = connection.setSavepoint();
     try {
-      insert(connection, key, COMMITTED, "");
+      insert(connection, key, COMMITTED, VALUES);
     } catch (SQLException e) {
-      if (!isDuplicate(e)) {
+      if (!SqlErrors.isConstraintViolation(e)) {
         throw e;
       }
       // Roll back only to the savepoint, so that the caller can still read in the transaction.
@@ -183,7 +188,7 @@ public final class Journal {
             return known.substring(NAMES.length());
           }
           String name = JournalRandomness.name();
-          insert(connection, NAMES + name, NAMED, "");
+          insert(connection, NAMES + name, NAMED, VALUES);
           return name;
         });
   }
@@ -193,7 +198,7 @@ public final class Journal {
    * process created one concurrently at first use.
    */
   public boolean hasName(DataSource database, String name) throws SQLException {
-    return recorded(database, NAMES + name) != null;
+    return written(database, NAMES + name).isPresent();
   }
 
   /** Whether the journal has no row of a transaction, committed or rolled back. */
@@ -210,7 +215,13 @@ public final class Journal {
    * nothing, so a transaction without a recorded outcome may still commit.
    */
   public Optional<Boolean> written(DataSource database, String key) throws SQLException {
-    return Optional.ofNullable(recorded(database, key)).map(COMMITTED::equals);
+    return withAutoCommit(database, connection -> written(connection, key));
+  }
+
+  /** Like {@link #written(DataSource, String)}, on a connection without an open transaction. */
+  public Optional<Boolean> written(Connection connection, String key) throws SQLException {
+    return withReadCommitted(
+        connection, same -> Optional.ofNullable(stateOf(same, key)).map(COMMITTED::equals));
   }
 
   /**
@@ -219,22 +230,20 @@ public final class Journal {
    *
    * @return empty if the outcome cannot be determined now, because the transaction is about to
    *     commit or the database is busy; retry later
-   * @throws SQLException if the database does not respond or rejects the statements
+   * @throws SQLException if the database does not respond, is read-only or rejects the statements
    */
   public Optional<Boolean> hasCommitted(DataSource database, String key) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      int isolation = connection.getTransactionIsolation();
-      connection.setAutoCommit(true);
-      // Use read committed. Under repeatable read, MariaDB deadlocks here, and the select does not
-      // see the row that the insert waited for.
-      connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-      try {
-        return settle(connection, key);
-      } finally {
-        connection.setTransactionIsolation(isolation);
-        connection.setAutoCommit(autoCommit);
-      }
+    return withAutoCommit(database, connection -> hasCommitted(connection, key));
+  }
+
+  /**
+   * Like {@link #hasCommitted(DataSource, String)}, on a connection without an open transaction.
+   */
+  public Optional<Boolean> hasCommitted(Connection connection, String key) throws SQLException {
+    try {
+      // Under repeatable read, MariaDB deadlocks here, and the select does not see the row that the
+      // insert waited for.
+      return withReadCommitted(connection, same -> settle(same, key));
     } catch (SQLException e) {
       if (isBusy(e)) {
         return Optional.empty();
@@ -262,30 +271,6 @@ public final class Journal {
         });
   }
 
-  /** An action on a connection. */
-  @FunctionalInterface
-  private interface OnConnection<T extends @Nullable Object> {
-    T apply(Connection connection) throws SQLException;
-  }
-
-  /** Runs the action on a connection in auto-commit mode. */
-  private static <T extends @Nullable Object> T withAutoCommit(
-      DataSource database, OnConnection<T> action) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(true);
-      try {
-        return action.apply(connection);
-      } finally {
-        connection.setAutoCommit(autoCommit);
-      }
-    }
-  }
-
-  private @Nullable String recorded(DataSource database, String key) throws SQLException {
-    return withAutoCommit(database, connection -> stateOf(connection, key));
-  }
-
   private @Nullable String stateOf(Connection connection, String key) throws SQLException {
     return text(connection, "select state from " + table + " where tx_id = ?", key);
   }
@@ -303,22 +288,29 @@ public final class Journal {
   }
 
   private Optional<Boolean> settle(Connection connection, String key) throws SQLException {
+    // MySQL and MariaDB let a privileged user write to a former primary, which may lack the row
+    // 'C'.
+    String row =
+        connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB")
+            ? "select ?, ? from dual where not " + DatabaseVendor.MYSQL.readOnlyCondition()
+            : VALUES;
     try {
-      insert(connection, key, ROLLED_BACK, "");
+      if (insert(connection, key, ROLLED_BACK, row) == 0) {
+        throw SqlErrors.readOnly();
+      }
       return Optional.of(false);
     } catch (SQLException e) {
-      if (!isDuplicate(e)) {
+      if (!SqlErrors.isConstraintViolation(e)) {
         throw e;
       }
     }
     return Optional.ofNullable(stateOf(connection, key)).map(COMMITTED::equals);
   }
 
-  private int insert(Connection connection, String key, String state, String end)
+  private int insert(Connection connection, String key, String state, String row)
       throws SQLException {
     try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into " + table + " (tx_id, state) values (?, ?)" + end)) {
+        connection.prepareStatement("insert into " + table + " (tx_id, state) " + row)) {
       if (!state.equals(COMMITTED)) {
         // Set a timeout, except for the row 'C': the application's transaction, which writes that
         // row, has its own timeout, and setting a timeout costs as much as writing the row.
@@ -328,10 +320,6 @@ public final class Journal {
       statement.setString(2, state);
       return statement.executeUpdate();
     }
-  }
-
-  private static boolean isDuplicate(SQLException e) {
-    return String.valueOf(e.getSQLState()).startsWith(INTEGRITY);
   }
 
   /** Whether the failure is due to a transaction in flight, a deadlock or a statement timeout. */

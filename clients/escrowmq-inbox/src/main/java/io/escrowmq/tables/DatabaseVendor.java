@@ -55,4 +55,18 @@ public enum DatabaseVendor {
   public String id() {
     return name().toLowerCase(Locale.ROOT).replace("_", "");
   }
+
+  /**
+   * Returns an SQL condition that is true on a replica or a former primary, whose data may be
+   * stale. The condition is always false on H2, Oracle and SQL Server.
+   */
+  public String readOnlyCondition() {
+    return switch (this) {
+      case POSTGRESQL -> "(current_setting('transaction_read_only') = 'on')";
+      // An Aurora reader sets only innodb_read_only.
+      case MYSQL, MARIADB ->
+          "(concat(@@global.read_only) not in ('0', 'OFF') or concat(@@global.innodb_read_only) not in ('0', 'OFF'))";
+      case H2, ORACLE, SQL_SERVER -> "(1 = 0)";
+    };
+  }
 }

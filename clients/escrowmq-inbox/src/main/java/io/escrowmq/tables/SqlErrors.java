@@ -1,11 +1,22 @@
 package io.escrowmq.tables;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
 /** Classifies the errors of all {@link DatabaseVendor}s. */
 public final class SqlErrors {
   private static final int ORACLE_NO_TABLE = 942;
   private static final int SQL_SERVER_NO_OBJECT = 208;
+  private static final int MAX_CAUSES = 32;
+  private static final String READ_ONLY_STATE = "25006";
+
+  /**
+   * MySQL's ER_OPEN_AS_READONLY, ER_OPTION_PREVENTS_STATEMENT, ER_READ_ONLY_MODE and
+   * ER_INNODB_READ_ONLY.
+   */
+  private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1036, 1290, 1836, 1874);
 
   private SqlErrors() {}
 
@@ -21,5 +32,42 @@ public final class SqlErrors {
         || state.startsWith("42S0") // MySQL, MariaDB and H2
         || (state.equals("42000") && e.getErrorCode() == ORACLE_NO_TABLE)
         || (state.startsWith("S0") && e.getErrorCode() == SQL_SERVER_NO_OBJECT);
+  }
+
+  /** Returns whether the failure, or one of its causes, is a write to a read-only server. */
+  public static boolean isReadOnly(Throwable failure) {
+    return sqlCauses(failure).stream()
+        .anyMatch(e ->
+            READ_ONLY_STATE.equals(e.getSQLState())
+                || ("HY000".equals(e.getSQLState()) && MYSQL_READ_ONLY.contains(e.getErrorCode())));
+  }
+
+  /** Returns the error for a session that meets {@link DatabaseVendor#readOnlyCondition}. */
+  public static SQLException readOnly() {
+    return new SQLException("the database is read-only; connect to the primary", READ_ONLY_STATE);
+  }
+
+  /**
+   * Returns whether the failure comes from a database error that does not blame the statement's
+   * data. Only the SQLSTATE classes 22 (invalid data) and 23 (violated constraint) blame the data,
+   * and P0001 and 45000, which triggers raise.
+   */
+  public static boolean isOutage(Throwable failure) {
+    List<SQLException> causes = sqlCauses(failure);
+    return !causes.isEmpty()
+        && causes.stream()
+            .noneMatch(e -> String.valueOf(e.getSQLState()).matches("2[23]...|P0001|45000"));
+  }
+
+  private static List<SQLException> sqlCauses(Throwable failure) {
+    List<SQLException> found = new ArrayList<>();
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+      if (cause instanceof SQLException e) {
+        found.add(e);
+      }
+      cause = cause.getCause();
+    }
+    return found;
   }
 }

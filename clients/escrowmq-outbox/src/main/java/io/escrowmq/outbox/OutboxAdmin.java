@@ -46,7 +46,7 @@ final class OutboxAdmin {
                   IS_REJECTED,
                   RowStates.startsWith(RowStates.BLOCKED),
                   connection.dialect().committed(table.name()));
-      return connection.query(sql, List.of(), this::countsOf).get(0);
+      return connection.queryAnyServer(sql, List.of(), this::countsOf).get(0);
     }
   }
 
@@ -64,7 +64,7 @@ final class OutboxAdmin {
               "message_id, topic, properties, created_at_ms, reason",
               "",
               limit);
-      return connection.query(
+      return connection.queryAnyServer(
           sql,
           List.of(),
           row ->

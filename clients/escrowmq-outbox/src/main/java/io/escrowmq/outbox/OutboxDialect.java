@@ -86,10 +86,8 @@ enum OutboxDialect {
   /** Returns an expression that is 1 on a replica, which may still have rows that were sent. */
   String isReplica() {
     return switch (this) {
-      case POSTGRESQL -> "pg_is_in_recovery()::int";
-      // An Aurora reader sets only innodb_read_only.
-      case MYSQL ->
-          "(concat(@@global.read_only) not in ('0', 'OFF') or concat(@@global.innodb_read_only) not in ('0', 'OFF'))";
+      case POSTGRESQL -> DatabaseVendor.POSTGRESQL.readOnlyCondition() + "::int";
+      case MYSQL -> DatabaseVendor.MYSQL.readOnlyCondition();
       case H2, ORACLE, SQL_SERVER -> "0";
     };
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -7,6 +9,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,11 +21,8 @@ import org.slf4j.LoggerFactory;
  * commits in its own round trip, so a paused process holds no row lock. Not thread-safe.
  */
 final class RelayConnection implements AutoCloseable {
-  static final String READ_ONLY_STATE = "25006";
-
   private static final Logger log = LoggerFactory.getLogger(RelayConnection.class);
   private static final int NETWORK_TIMEOUT_MS = 15_000;
-  private static final int MYSQL_READ_ONLY = 1290;
   private static final int UNCHANGED = -1;
 
   /** The bits of Galera's {@code wsrep_sync_wait} for queries, updates and deletes. */
@@ -29,17 +30,24 @@ final class RelayConnection implements AutoCloseable {
 
   /**
    * Makes the commit durable, and the plan independent of statistics, which are mostly those of an
-   * empty table. The settings end with the transaction, so the pool's sessions do not change.
+   * empty table. The settings end with the transaction, so the pool's sessions do not change. The
+   * first column shows a replica.
    */
   private static final String POSTGRESQL_PREFIX =
       """
       begin isolation level read committed;
-      select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
+      select %s, set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
         set_config('enable_sort', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true);
-      """;
+      """
+          .formatted(OutboxDialect.POSTGRESQL.isReplica());
 
   private final DataSource dataSource;
+
+  /** MySQL's {@code server_id} for each physical connection that has reached a primary. */
+  private final Map<Connection, Long> serverIds = new WeakHashMap<>();
+
+  private long primaryId;
   private @Nullable Connection borrowed;
   private OutboxDialect dialect = OutboxDialect.H2;
   private boolean poolAutoCommit;
@@ -64,25 +72,65 @@ final class RelayConnection implements AutoCloseable {
     return dialect;
   }
 
+  /** Runs a query, and fails on a replica, where even an empty result may be wrong. */
   <T> List<T> query(
       String sql, List<? extends @Nullable Object> values, SqlFunction<ResultSet, T> mapper)
       throws SQLException {
-    return execute(
-        sql,
-        values,
-        statement -> {
-          List<T> result = new ArrayList<>();
-          try (ResultSet rows = statement.getResultSet()) {
-            while (rows.next()) {
-              result.add(mapper.apply(rows));
-            }
-          }
-          return result;
-        });
+    verifyIfOtherServer();
+    return execute(sql, values, true, statement -> rowsOf(statement, mapper));
+  }
+
+  /** Runs a query whose result may be stale. */
+  <T> List<T> queryAnyServer(
+      String sql, List<? extends @Nullable Object> values, SqlFunction<ResultSet, T> mapper)
+      throws SQLException {
+    return execute(sql, values, false, statement -> rowsOf(statement, mapper));
+  }
+
+  private static <T> List<T> rowsOf(Statement statement, SqlFunction<ResultSet, T> mapper)
+      throws SQLException {
+    List<T> result = new ArrayList<>();
+    try (ResultSet rows = statement.getResultSet()) {
+      while (rows.next()) {
+        result.add(mapper.apply(rows));
+      }
+    }
+    return result;
   }
 
   int update(String sql, List<? extends @Nullable Object> values) throws SQLException {
-    return execute(sql, values, Statement::getUpdateCount);
+    verifyIfOtherServer();
+    return execute(sql, values, true, Statement::getUpdateCount);
+  }
+
+  /**
+   * After a switchover, a pool has connections to both servers. The server of the previous
+   * statement needs no verification, because that server has all of the relay's writes.
+   */
+  private void verifyIfOtherServer() throws SQLException {
+    if (dialect() == OutboxDialect.MYSQL
+        && serverIds.getOrDefault(connection().unwrap(Connection.class), -1L) != primaryId) {
+      verifyPrimary();
+    }
+  }
+
+  /** Fails on a read-only MySQL or MariaDB, which still accepts the writes of a privileged user. */
+  void verifyPrimary() throws SQLException {
+    if (dialect() == OutboxDialect.MYSQL) {
+      String sql = "select " + dialect.isReplica() + ", @@global.server_id";
+      primaryId = queryAnyServer(sql, List.of(), row -> fromPrimary(row).getLong(2)).get(0);
+      serverIds.put(connection().unwrap(Connection.class), primaryId);
+    }
+  }
+
+  /**
+   * Returns a row whose first column is {@link OutboxDialect#isReplica}, unless that column is 1.
+   */
+  static ResultSet fromPrimary(ResultSet row) throws SQLException {
+    if (row.getInt(1) != 0) {
+      throw SqlErrors.readOnly();
+    }
+    return row;
   }
 
   /**
@@ -140,7 +188,10 @@ final class RelayConnection implements AutoCloseable {
   }
 
   private <T> T execute(
-      String sql, List<? extends @Nullable Object> values, SqlFunction<Statement, T> reader)
+      String sql,
+      List<? extends @Nullable Object> values,
+      boolean needsPrimary,
+      SqlFunction<Statement, T> reader)
       throws SQLException {
     Connection connection = connection();
     boolean wrapped = dialect == OutboxDialect.POSTGRESQL;
@@ -153,6 +204,9 @@ final class RelayConnection implements AutoCloseable {
       statement.execute();
       if (wrapped) {
         statement.getMoreResults();
+        if (needsPrimary) {
+          rowsOf(statement, RelayConnection::fromPrimary);
+        }
         statement.getMoreResults();
       }
       return reader.apply(statement);
@@ -164,11 +218,8 @@ final class RelayConnection implements AutoCloseable {
 
   private void recover(Connection connection, SQLException failure) {
     try {
-      if (READ_ONLY_STATE.equals(failure.getSQLState())
-          || (dialect == OutboxDialect.MYSQL && failure.getErrorCode() == MYSQL_READ_ONLY)) {
-        // After a switchover, the pool would keep lending this connection to the former primary.
-        connection.abort(Runnable::run);
-      } else if (dialect == OutboxDialect.POSTGRESQL || dialect == OutboxDialect.MYSQL) {
+      if (!PooledConnections.evictIfReadOnly(connection, failure)
+          && (dialect == OutboxDialect.POSTGRESQL || dialect == OutboxDialect.MYSQL)) {
         run(connection, "rollback");
       }
     } catch (SQLException e) {
@@ -189,6 +240,7 @@ final class RelayConnection implements AutoCloseable {
     dialect = OutboxDialect.of(connection);
     poolTimeoutMs = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
+    PooledConnections.correctAutoCommit(connection);
     poolAutoCommit = connection.getAutoCommit();
     if (!poolAutoCommit) {
       connection.setAutoCommit(true);
@@ -214,7 +266,7 @@ final class RelayConnection implements AutoCloseable {
   }
 
   private List<String> variable(String name) throws SQLException {
-    return query("show variables like '" + name + "'", List.of(), row -> row.getString(2));
+    return queryAnyServer("show variables like '" + name + "'", List.of(), row -> row.getString(2));
   }
 
   private static void run(Connection connection, String sql) throws SQLException {

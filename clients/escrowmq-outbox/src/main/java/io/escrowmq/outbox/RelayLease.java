@@ -216,7 +216,7 @@ final class RelayLease {
   private void load() throws SQLException {
     Map<String, Entry> loaded = new TreeMap<>();
     connection
-        .query(
+        .queryAnyServer(
             "select name, source_id, epoch, holder, heartbeat, inherited_batch, sole_broker from "
                 + table,
             List.of(),
@@ -249,6 +249,7 @@ final class RelayLease {
   }
 
   private int update(String clauses, @Nullable Object... values) throws SQLException {
+    connection.verifyPrimary();
     return connection.update(
         "update " + table + " set " + clauses, Arrays.<@Nullable Object>asList(values));
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,7 +67,8 @@ final class RelayStateMachine {
       setProblem(RelayContext.describe(e));
       connection.close();
       report();
-      endEpoch(RETRY_INTERVAL_MS);
+      // After an eviction, the pool may have many more connections to the former primary.
+      endEpoch(SqlErrors.isReadOnly(e) ? TICK_MS : RETRY_INTERVAL_MS);
     }
     return Math.max(0, nextPollMs - context.nowMs());
   }

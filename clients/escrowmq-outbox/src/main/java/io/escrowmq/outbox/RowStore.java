@@ -96,11 +96,7 @@ final class RowStore {
   }
 
   private static OutboxRow rowOf(ResultSet row) throws SQLException {
-    if (row.getInt(1) != 0) {
-      throw new SQLException(
-          "the database is read-only; connect the relay to the primary",
-          RelayConnection.READ_ONLY_STATE);
-    }
+    RelayConnection.fromPrimary(row);
     return new OutboxRow(
         new RowId(row.getLong(2), row.getLong(3)),
         row.getString(4),

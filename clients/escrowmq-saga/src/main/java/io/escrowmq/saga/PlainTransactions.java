@@ -2,6 +2,7 @@ package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.PostgresFence;
+import io.escrowmq.tables.PooledConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class PlainTransactions implements LocalTransactions {
   @Override
   public <T> T run(Work<T> work) throws Exception {
     try (Connection connection = database.getConnection()) {
+      PooledConnections.correctAutoCommit(connection);
       boolean before = connection.getAutoCommit();
       connection.setAutoCommit(false);
       T result;
@@ -48,26 +50,13 @@ final class PlainTransactions implements LocalTransactions {
         result = work.on(connection);
         connection.commit();
       } catch (Exception | Error e) { // any exception from the application
-        rollBack(connection, before, e);
+        PooledConnections.rollBack(connection, before, e);
         throw e;
       } finally {
         work.afterCompletion();
       }
       connection.setAutoCommit(before);
       return result;
-    }
-  }
-
-  /**
-   * Rolls back. Auto-commit is restored only if the rollback succeeds, because enabling it would
-   * commit the open transaction.
-   */
-  private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
-    try {
-      connection.rollback();
-      connection.setAutoCommit(autoCommit);
-    } catch (SQLException e) {
-      cause.addSuppressed(e);
     }
   }
 }

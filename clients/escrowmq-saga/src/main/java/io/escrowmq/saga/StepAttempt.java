@@ -1,6 +1,9 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,6 +88,27 @@ final class StepAttempt {
       LocalTransactions.Work<T> work)
       throws Exception {
     database = transactions;
+    boolean calledBefore = called;
+    for (int tries = 1; ; tries++) {
+      try {
+        return runOnce(transactions, purpose, work);
+      } catch (SQLException e) {
+        // A connection to a former primary has been evicted, which must not cost the step an
+        // attempt.
+        if (called != calledBefore
+            || !SqlErrors.isReadOnly(e)
+            || tries == PooledConnections.MAX_EVICTIONS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private <T> T runOnce(
+      LocalTransactions transactions,
+      LocalTransactions.Purpose purpose,
+      LocalTransactions.Work<T> work)
+      throws Exception {
     try {
       return transactions.run(
           purpose,

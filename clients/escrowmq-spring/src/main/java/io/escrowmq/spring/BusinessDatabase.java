@@ -2,6 +2,8 @@ package io.escrowmq.spring;
 
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
@@ -21,6 +23,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The application's own database, in whose transactions messages take part. Thread-safe. */
@@ -122,18 +125,12 @@ public final class BusinessDatabase {
     }
   }
 
-  /** An action on a connection. */
-  @FunctionalInterface
-  interface OnConnection<T> {
-    T apply(Connection connection) throws SQLException;
-  }
-
   /**
    * Runs an action within the current transaction.
    *
    * @throws IllegalStateException if the current transaction does not belong to this database
    */
-  <T> T inTransaction(OnConnection<T> action) throws SQLException {
+  <T> T inTransaction(Action<T> action) throws SQLException {
     // Read the thread-bound resource before calling getConnection, which may itself bind one.
     @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
     boolean own =
@@ -147,8 +144,22 @@ public final class BusinessDatabase {
         throw wrongDatabase();
       }
       return action.apply(connection);
+    } catch (SQLException | RuntimeException e) {
+      if (SqlErrors.isReadOnly(e) && TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, e));
+      }
+      throw e;
     } finally {
       DataSourceUtils.releaseConnection(connection, target(source));
+    }
+  }
+
+  /** Evicts after the rollback, which would otherwise fail and hide the original error. */
+  private record Eviction(Connection connection, Exception failure)
+      implements TransactionSynchronization {
+    @Override
+    public void afterCompletion(int status) {
+      PooledConnections.evictIfReadOnly(connection, failure);
     }
   }
 
@@ -172,23 +183,14 @@ public final class BusinessDatabase {
     return target;
   }
 
-  /** Runs an action on a connection of its own, in auto-commit mode. */
-  <T> T withAutoCommit(OnConnection<T> action) throws SQLException {
-    try (Connection connection = target(source).getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(true);
-      try {
-        return action.apply(connection);
-      } finally {
-        if (!autoCommit && !connection.isClosed()) {
-          connection.setAutoCommit(false);
-        }
-      }
-    }
+  /** Runs a repeatable action on a connection of its own, in auto-commit mode. */
+  <T> T withAutoCommit(Action<T> action) throws SQLException {
+    return PooledConnections.withAutoCommit(target(source), action);
   }
 
-  private <T> T read(OnConnection<T> query) throws SQLException {
+  private <T> T read(Action<T> query) throws SQLException {
     try (Connection connection = target(source).getConnection()) {
+      PooledConnections.correctAutoCommit(connection);
       return query.apply(connection);
     }
   }
@@ -207,7 +209,7 @@ public final class BusinessDatabase {
    * Runs a query of the catalog. Uses the current transaction if there is one, because senders may
    * hold all connections of the pool, and otherwise the first tenant.
    */
-  <T> T inspect(OnConnection<T> query) throws SQLException {
+  <T> T inspect(Action<T> query) throws SQLException {
     if (CurrentTransaction.canCommitWrites()) {
       return inTransaction(query);
     }

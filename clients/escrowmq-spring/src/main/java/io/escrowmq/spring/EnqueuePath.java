@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.tables.PooledConnections;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -54,7 +55,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table)
     return table.isPresent() && IntakeTable.accepts(message);
   }
 
-  private <T> T write(MessageDraft message, BusinessDatabase.OnConnection<T> writing) {
+  private <T> T write(MessageDraft message, PooledConnections.Action<T> writing) {
     if (message.priority() != null) {
       // The application cannot know whether the server that reads the row has priorities.
       throw new IllegalStateException(

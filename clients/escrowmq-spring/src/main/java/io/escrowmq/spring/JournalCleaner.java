@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.tables.PooledConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -99,14 +100,12 @@ final class JournalCleaner {
   /** Uses read committed, in which MySQL takes no gap locks that would block senders. */
   private static int delete(BusinessDatabase database, Connection connection, List<String> obsolete)
       throws SQLException {
-    int isolation = connection.getTransactionIsolation();
-    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    try {
-      new JournalTable(database, connection).delete(obsolete);
-      return obsolete.size();
-    } finally {
-      connection.setTransactionIsolation(isolation);
-    }
+    return PooledConnections.withReadCommitted(
+        connection,
+        same -> {
+          new JournalTable(database, same).delete(obsolete);
+          return obsolete.size();
+        });
   }
 
   private List<String> decided(List<String> candidates) {

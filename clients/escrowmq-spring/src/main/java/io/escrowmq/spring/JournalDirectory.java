@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Identifies the journals of an application, one for each tenant, and reads the outcome of a
@@ -230,7 +229,7 @@ final class JournalDirectory {
       return Optional.of(settle(connection, key));
     }
     return journal
-        .written(new SingleConnectionDataSource(connection, true), key)
+        .written(connection, key)
         .filter(committed -> committed || onlyJournal)
         .map(JournalDirectory::outcomeOf);
   }
@@ -242,7 +241,7 @@ final class JournalDirectory {
    */
   Outcome settle(Connection connection, String key) throws SQLException {
     return journal
-        .hasCommitted(new SingleConnectionDataSource(connection, true), key)
+        .hasCommitted(connection, key)
         .map(JournalDirectory::outcomeOf)
         .orElse(Outcome.UNKNOWN);
   }

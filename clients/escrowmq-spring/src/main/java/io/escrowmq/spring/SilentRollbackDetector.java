@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PostgresTransactionMark;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,13 +50,17 @@ final class SilentRollbackDetector implements TransactionSynchronization {
    * make the proxy acquire a connection.
    */
   static void onBegin() {
-    if (MethodTransaction.isBeginning()) {
-      return; // The inbox or step row reveals a rollback.
-    }
     for (ConnectionHolder holder : connections(CurrentTransaction.find())) {
       try {
         Connection connection = holder.getConnection();
-        if (!(connection instanceof ConnectionProxy) && restartsSilently(connection)) {
+        if (connection instanceof ConnectionProxy) {
+          continue;
+        }
+        if (PooledConnections.correctAutoCommit(connection)) {
+          connection.setAutoCommit(false);
+        }
+        // In a listener or step, the inbox or step row reveals a rollback.
+        if (!MethodTransaction.isBeginning() && restartsSilently(connection)) {
           current().setSavepoint(holder);
         }
       } catch (SQLException e) {

@@ -1,8 +1,8 @@
 package io.escrowmq.crash;
 
-import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;

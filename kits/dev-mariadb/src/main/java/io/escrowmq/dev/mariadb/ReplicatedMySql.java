@@ -28,7 +28,8 @@ public final class ReplicatedMySql implements AutoCloseable {
 
   /** Starts two MariaDB servers; see {@link DevMariaDb#start}. */
   public static ReplicatedMySql startMariaDb() {
-    return new ReplicatedMySql(ServerBinaries.mariaDb(), "--log-slave-updates", "--binlog-format=row");
+    return new ReplicatedMySql(
+        ServerBinaries.mariaDb(), "--log-slave-updates", "--binlog-format=row");
   }
 
   /** Starts two MySQL servers; see {@link DevMySql#start}. */
@@ -55,7 +56,12 @@ public final class ReplicatedMySql implements AutoCloseable {
   public String url(String database) {
     execute("create database if not exists " + database);
     return "jdbc:%s://127.0.0.1:%s,127.0.0.1:%s/%s?%s"
-        .formatted(mariaDb ? "mariadb" : "mysql", servers.getFirst().port(), servers.getLast().port(), database, DevMySql.CREDENTIALS);
+        .formatted(
+            mariaDb ? "mariadb" : "mysql",
+            servers.getFirst().port(),
+            servers.getLast().port(),
+            database,
+            DevMySql.CREDENTIALS);
   }
 
   /** Returns the URL of an existing database on the current primary, for MariaDB Connector/J. */
@@ -75,8 +81,8 @@ public final class ReplicatedMySql implements AutoCloseable {
   }
 
   /**
-   * Changes the roles without losing a commit. The former primary becomes a read-only replica, keeps
-   * its sessions, and applies nothing until {@link #catchUp} or the next switchover.
+   * Changes the roles without losing a commit. The former primary becomes a read-only replica,
+   * keeps its sessions, and applies nothing until {@link #catchUp} or the next switchover.
    */
   public void switchOver() {
     // Catching up beforehand shortens the time without a writable server.
@@ -95,7 +101,8 @@ public final class ReplicatedMySql implements AutoCloseable {
   /** Resumes the replication, and waits until the replica has the primary's current commits. */
   public void catchUp() {
     replica.execute("start replica");
-    String position = primary.value(mariaDb ? "select @@gtid_binlog_pos" : "select @@gtid_executed");
+    String position =
+        primary.value(mariaDb ? "select @@gtid_binlog_pos" : "select @@gtid_executed");
     String function = mariaDb ? "master_gtid_wait" : "wait_for_executed_gtid_set";
     if (!replica.value("select " + function + "('" + position + "', 120)").equals("0")) {
       throw new IllegalStateException("the replica did not reach the position " + position);

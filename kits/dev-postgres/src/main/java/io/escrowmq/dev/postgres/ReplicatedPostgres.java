@@ -1,6 +1,5 @@
 package io.escrowmq.dev.postgres;
 
-import java.util.concurrent.Callable;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
@@ -86,7 +86,9 @@ public final class ReplicatedPostgres implements AutoCloseable {
   public void cutOffStandby() throws Exception {
     sql(1 - primary, "alter system set primary_conninfo = ''");
     sql(1 - primary, "select pg_reload_conf()");
-    await("the standby to disconnect", () -> sql("select count(*) from pg_stat_replication").equals("0"));
+    await(
+        "the standby to disconnect",
+        () -> sql("select count(*) from pg_stat_replication").equals("0"));
   }
 
   /** Kills the primary, as if its machine were lost, and promotes the standby. */
@@ -126,7 +128,9 @@ public final class ReplicatedPostgres implements AutoCloseable {
     await("the read-only mode", () -> sql("show transaction_read_only").equals("on"));
     String endWriters =
         "select count(pg_terminate_backend(pid)) from pg_stat_activity"
-            + " where backend_type = 'client backend' and xact_start < '" + sql("select now()") + "'";
+            + " where backend_type = 'client backend' and xact_start < '"
+            + sql("select now()")
+            + "'";
     await("the end of writable transactions", () -> sql(endWriters).equals("0"));
     String caughtUp =
         "select pg_last_wal_receive_lsn() >= '" + sql("select pg_current_wal_flush_lsn()") + "'";
@@ -256,7 +260,9 @@ public final class ReplicatedPostgres implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start()
-              .onExit().join().exitValue();
+              .onExit()
+              .join()
+              .exitValue();
       String said = Files.readString(output);
       if (status != 0) {
         throw new IOException(whole + " failed: " + said);

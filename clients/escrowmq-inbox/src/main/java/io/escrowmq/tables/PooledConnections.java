@@ -1,0 +1,147 @@
+package io.escrowmq.tables;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for connections from a pool that EscrowMQ does not control. EscrowMQ's libraries use
+ * this class; applications do not.
+ *
+ * <p>A planned switchover can leave the sessions of the former primary open. They pass the pool's
+ * validation, so the pool lends them until their lifetime ends, unless a borrower evicts them.
+ */
+public final class PooledConnections {
+
+  /** The most evictions for one operation. HikariCP's default pool has 10 connections. */
+  public static final int MAX_EVICTIONS = 16;
+
+  /** The physical connections that {@link #correctAutoCommit} has corrected. */
+  private static final Set<Connection> CORRECTED =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /** An action on a connection. */
+  @FunctionalInterface
+  public interface Action<T extends @Nullable Object> {
+    T apply(Connection connection) throws SQLException;
+  }
+
+  /** Restores a setting of a session, without hiding an earlier failure. */
+  private interface Reset extends AutoCloseable {
+    @Override
+    void close() throws SQLException;
+  }
+
+  private PooledConnections() {}
+
+  /**
+   * Removes the connection from its pool if the failure {@linkplain SqlErrors#isReadOnly shows a
+   * read-only server}. Call this method after the rollback, and close the connection as usual.
+   *
+   * @return whether the connection was evicted
+   */
+  public static boolean evictIfReadOnly(Connection connection, Throwable failure) {
+    if (!SqlErrors.isReadOnly(failure)) {
+      return false;
+    }
+    try {
+      connection.abort(Runnable::run);
+      // HikariCP does not notice an abort, but evicts a connection that throws SQLSTATE class 08.
+      connection.createStatement().close();
+    } catch (SQLException closed) {
+      failure.addSuppressed(closed);
+    }
+    return true;
+  }
+
+  /**
+   * Ends a failed transaction, and then calls {@link #evictIfReadOnly}. Auto-commit is restored
+   * only if the rollback succeeds, because enabling auto-commit would commit the partial work.
+   */
+  public static void rollBack(Connection connection, boolean autoCommit, Throwable failure) {
+    try {
+      connection.rollback();
+      connection.setAutoCommit(autoCommit);
+    } catch (SQLException e) {
+      failure.addSuppressed(e);
+    }
+    evictIfReadOnly(connection, failure);
+  }
+
+  /**
+   * Makes a session use auto-commit if its driver reports auto-commit. A MySQL server with the
+   * default {@code autocommit=0} still announces auto-commit, and MariaDB's driver trusts the
+   * announcement. That combination costs one round trip for each physical connection.
+   *
+   * @return whether the session may have changed
+   */
+  public static boolean correctAutoCommit(Connection connection) throws SQLException {
+    if (!connection.getAutoCommit()
+        || !connection.getMetaData().getDriverName().startsWith("MariaDB")
+        || !connection.getMetaData().getDatabaseProductName().equals("MySQL")
+        || CORRECTED.contains(connection.unwrap(Connection.class))) {
+      return false;
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("set autocommit = 1");
+    }
+    CORRECTED.add(connection.unwrap(Connection.class));
+    return true;
+  }
+
+  /**
+   * Runs an action on a borrowed connection, in auto-commit mode. After an eviction, the action
+   * runs again on another connection, so the action must be repeatable.
+   */
+  public static <T extends @Nullable Object> T withAutoCommit(DataSource pool, Action<T> action)
+      throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try (Connection connection = pool.getConnection()) {
+        try {
+          return withAutoCommit(connection, action);
+        } catch (SQLException e) {
+          if (!evictIfReadOnly(connection, e) || attempt == MAX_EVICTIONS) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  private static <T extends @Nullable Object> T withAutoCommit(
+      Connection connection, Action<T> action) throws SQLException {
+    correctAutoCommit(connection);
+    if (connection.getAutoCommit()) {
+      return action.apply(connection);
+    }
+    connection.setAutoCommit(true);
+    Reset reset = () -> connection.setAutoCommit(false);
+    try (reset) {
+      return action.apply(connection);
+    }
+  }
+
+  /**
+   * Runs an action in auto-commit mode at READ COMMITTED, and restores the session's settings.
+   *
+   * @param connection has no open transaction
+   */
+  public static <T extends @Nullable Object> T withReadCommitted(
+      Connection connection, Action<T> action) throws SQLException {
+    return withAutoCommit(
+        connection,
+        same -> {
+          int isolation = same.getTransactionIsolation();
+          same.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+          Reset reset = () -> same.setTransactionIsolation(isolation);
+          try (reset) {
+            return action.apply(same);
+          }
+        });
+  }
+}
