@@ -18,6 +18,11 @@ public final class SqlErrors {
    */
   private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1036, 1290, 1836, 1874);
 
+  /**
+   * MySQL's truncated value, incorrect value and violated check, which have no specific SQLSTATE.
+   */
+  private static final Set<Integer> MYSQL_INVALID_DATA = Set.of(1265, 1366, 3819);
+
   private SqlErrors() {}
 
   /** Returns whether the statement has violated a constraint, such as a primary key. */
@@ -48,15 +53,20 @@ public final class SqlErrors {
   }
 
   /**
-   * Returns whether the failure comes from a database error that does not blame the statement's
-   * data. Only the SQLSTATE classes 22 (invalid data) and 23 (violated constraint) blame the data,
-   * and P0001 and 45000, which triggers raise.
+   * Returns whether the failure comes from a database error that is not known to blame the data.
    */
   public static boolean isOutage(Throwable failure) {
     List<SQLException> causes = sqlCauses(failure);
-    return !causes.isEmpty()
-        && causes.stream()
-            .noneMatch(e -> String.valueOf(e.getSQLState()).matches("2[23]...|P0001|45000"));
+    return !causes.isEmpty() && causes.stream().noneMatch(SqlErrors::blamesData);
+  }
+
+  /**
+   * Invalid data, a violated constraint or check option, an exceeded limit, or a trigger's refusal.
+   */
+  private static boolean blamesData(SQLException e) {
+    String state = String.valueOf(e.getSQLState());
+    return state.matches("(22|23|44|54)...|P0001|45000")
+        || (state.matches("HY000|01000") && MYSQL_INVALID_DATA.contains(e.getErrorCode()));
   }
 
   private static List<SQLException> sqlCauses(Throwable failure) {

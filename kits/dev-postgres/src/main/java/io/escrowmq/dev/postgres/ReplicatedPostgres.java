@@ -62,10 +62,10 @@ public final class ReplicatedPostgres implements AutoCloseable {
     }
     try (Stream<Path> versions = Files.list(VERSIONS)) {
       return versions
-          .map(version -> version.resolve("bin"))
-          .filter(bin -> Files.isExecutable(bin.resolve("pg_basebackup")))
-          .filter(bin -> Files.isExecutable(bin.resolve("pg_ctl")))
-          .max(Comparator.comparingInt(bin -> Integer.parseInt(name(bin.getParent()))));
+          .filter(version -> Files.isExecutable(version.resolve("bin/pg_basebackup")))
+          .filter(version -> Files.isExecutable(version.resolve("bin/pg_ctl")))
+          .max(Comparator.comparingInt(version -> Integer.parseInt(name(version))))
+          .map(version -> version.resolve("bin"));
     }
   }
 
@@ -175,7 +175,7 @@ public final class ReplicatedPostgres implements AutoCloseable {
   private void start(int server) throws Exception {
     // Syncing each new standby's files takes seconds, and only processes are killed.
     String options =
-        "-p %d -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=%s"
+        "-p %s -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=%s"
             .formatted(ports.get(server), synchronous ? "on" : "off");
     run(
         program("pg_ctl"),
