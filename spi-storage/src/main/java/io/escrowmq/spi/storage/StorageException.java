@@ -83,10 +83,25 @@ public abstract sealed class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Duration retryAfter;
+    private final boolean batchSpecific;
 
     public Overloaded(String message, Duration retryAfter) {
+      this(message, retryAfter, false);
+    }
+
+    /** Creates the exception; see {@link #isBatchSpecific}. */
+    public Overloaded(String message, Duration retryAfter, boolean batchSpecific) {
       super(Kind.RETRIABLE, message, "Retry after " + retryAfter.toMillis() + " ms.");
       this.retryAfter = retryAfter;
+      this.batchSpecific = batchSpecific;
+    }
+
+    /**
+     * Whether the store accepts other batches. A caller that has combined independent writes should
+     * then retry them separately, so that one of them cannot block the others.
+     */
+    public boolean isBatchSpecific() {
+      return batchSpecific;
     }
 
     /** Returns the suggested delay before a retry. */

@@ -177,7 +177,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     for (int shard = 0; shard < shards; shard++) {
       String name = SchemaNames.ofShard(schema, shard);
       if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
-        createIfAbsent(handle, "create schema if not exists " + connectionFactory.quoted(name));
+        createSchema(handle, name);
       }
       if (shard >= known) {
         createIfAbsent(
@@ -187,6 +187,15 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
             shard,
             name);
       }
+    }
+  }
+
+  private void createSchema(Handle handle, String name) throws SQLException {
+    try {
+      createIfAbsent(handle, "create schema if not exists " + connectionFactory.quoted(name));
+    } catch (SQLException e) {
+      connectionFactory.throwIfSchemaIsDenied(name, e);
+      throw e;
     }
   }
 
@@ -364,6 +373,6 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   private int update(String change, Object... values) {
-    return shared.read(handle -> handle.execute(change, values));
+    return shared.write(handle -> handle.execute(change, values));
   }
 }

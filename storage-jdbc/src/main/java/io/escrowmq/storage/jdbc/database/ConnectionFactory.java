@@ -1,11 +1,9 @@
 package io.escrowmq.storage.jdbc.database;
 
-import static java.util.Objects.requireNonNull;
-
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -34,18 +32,21 @@ public final class ConnectionFactory {
 
   private final JdbcOptions options;
   private final DatabaseDriver driver;
-  private final DriverConnections.Connector connector;
+  private final PrimaryConnector primary;
   private final Optional<LeasedShard> shard;
   private volatile @Nullable SqlDialect dialect;
 
+  /** The search path of the first connection, which later connections keep. */
+  private volatile @Nullable String searchPath;
+
   /** Creates a factory for the schema that the URL names. */
   public ConnectionFactory(JdbcOptions options) {
-    this(options, DriverConnections.connector(options.url()), Optional.empty());
+    this(options, new PrimaryConnector(options.url()), Optional.empty());
   }
 
   private ConnectionFactory(
-      JdbcOptions options, DriverConnections.Connector connector, Optional<LeasedShard> shard) {
-    this.connector = connector;
+      JdbcOptions options, PrimaryConnector primary, Optional<LeasedShard> shard) {
+    this.primary = primary;
     this.options = options;
     this.driver = DatabaseDriver.of(options.url());
     this.shard = shard;
@@ -53,11 +54,16 @@ public final class ConnectionFactory {
 
   /** Returns a factory for a shard of the same database. */
   public ConnectionFactory forShard(LeasedShard part) {
-    return new ConnectionFactory(options, connector, Optional.of(part));
+    return new ConnectionFactory(options, primary, Optional.of(part));
   }
 
   public JdbcOptions options() {
     return options;
+  }
+
+  /** Returns the connector, which the factories of all shards share. */
+  public PrimaryConnector primary() {
+    return primary;
   }
 
   public Optional<LeasedShard> shard() {
@@ -130,6 +136,7 @@ public final class ConnectionFactory {
       try {
         return open("schema");
       } catch (SQLException e) {
+        shard.ifPresent(part -> throwIfSchemaIsDenied(part.schema(), e));
         long timeoutMs = SqlFailure.isStarting(e) ? MAX_RECOVERY_MS : options.ownTimeoutMs();
         boolean late = time.nanos() - began > TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         if (SqlFailure.of(e) != SqlFailure.LOST || late) {
@@ -143,6 +150,17 @@ public final class ConnectionFactory {
         }
         LockSupport.parkNanos(RETRY_NANOS);
       }
+    }
+  }
+
+  /** Throws an exception that names the grant, if a shard's schema failed for lack of one. */
+  public void throwIfSchemaIsDenied(String schema, SQLException failure) {
+    if (SqlFailure.isMissingPrivilege(failure)) {
+      throw StorageException.fatal(
+          "the server's role may not create or use the shard's schema %s: %s"
+              .formatted(schema, SqlFailure.firstLine(failure)),
+          driver.schemaGrantRemedy(schema),
+          failure);
     }
   }
 
@@ -165,41 +183,18 @@ public final class ConnectionFactory {
 
   private Handle openWith(Properties properties) throws SQLException {
     properties.putAll(driver.parameters(options.url()));
-    properties.putAll(driver.fixedProperties());
-    List<String> hosts = driver.hosts(options.url());
-    SQLException last = null;
-    for (String host : hosts) {
-      try {
-        return connect(host, properties, hosts.size() > 1);
-      } catch (SQLException | JdbiException e) {
-        SQLException failure = SqlFailure.unwrap(e);
-        if (last != null) {
-          failure.addSuppressed(last);
-        }
-        last = failure;
-      }
-    }
-    throw requireNonNull(last);
+    return primary.open(properties, this::prepare);
   }
 
-  private Handle connect(String host, Properties properties, boolean oneOfSeveral)
-      throws SQLException {
-    Handle handle = jdbi(() -> connector.open(host, properties)).open();
-    try {
-      if (oneOfSeveral && !driver.acceptsWrites(handle)) {
-        throw new SQLNonTransientConnectionException(host + " is read-only", "08001");
-      }
-      if (shard.isPresent()) {
-        driver.setSchema(handle.getConnection(), shard.get().schema());
-      } else {
-        driver.configure(handle, options.url());
-      }
-      dialectOf(handle).prepare(handle);
-      return handle;
-    } catch (SQLException | RuntimeException e) {
-      handle.close();
-      throw e;
+  private Handle prepare(Connection connection) throws SQLException {
+    Handle handle = jdbi(() -> connection).open();
+    if (shard.isPresent()) {
+      driver.setSchema(connection, shard.get().schema());
+    } else {
+      searchPath = driver.setSearchPath(handle, options.url(), searchPath);
     }
+    dialectOf(handle).prepare(handle);
+    return handle;
   }
 
   /** Returns a Jdbi for connections to this database. */

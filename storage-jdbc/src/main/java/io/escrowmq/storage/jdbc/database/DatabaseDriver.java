@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -36,12 +37,38 @@ sealed interface DatabaseDriver permits PostgresDriver, MariaDbDriver, H2Driver 
     return url.parameters();
   }
 
-  /** Applies the parameters of the URL that {@link #parameters} has left out. */
-  default void configure(Handle handle, JdbcUrl url) {}
+  /**
+   * Sets the session's search path to the URL's schema, or else to {@code previous}, or else to the
+   * current default. Returns the search path; null if the database has none.
+   */
+  default @Nullable String setSearchPath(Handle handle, JdbcUrl url, @Nullable String previous) {
+    return null;
+  }
 
-  /** Whether the connection's host accepts writes, and is therefore the right one among several. */
-  default boolean acceptsWrites(Handle handle) {
-    return true;
+  /**
+   * Overrides the inherited session settings that would change results or lose commits. Uses plain
+   * JDBC, because a Jdbi handle remembers the auto-commit mode that it finds at its creation.
+   */
+  default void overrideDefaults(Connection connection) throws SQLException {}
+
+  /** Returns the setting that makes the connection's host read-only, if there is one. */
+  default Optional<String> readOnlyReason(Connection connection) throws SQLException {
+    return Optional.empty();
+  }
+
+  /** A cheap form of {@link #readOnlyReason}, for a connection whose host has accepted writes. */
+  default boolean hasBecomeReadOnly(Connection connection) throws SQLException {
+    return readOnlyReason(connection).isPresent();
+  }
+
+  /** Like {@link #readOnlyReason}, but uses only the settings that the host has sent unasked. */
+  default Optional<String> reportedReadOnlyReason(Connection connection) throws SQLException {
+    return Optional.empty();
+  }
+
+  /** Whether the session's account may be able to write on a read-only host. */
+  default boolean mayBypassReadOnly(Connection connection) throws SQLException {
+    return false;
   }
 
   /**
@@ -64,6 +91,12 @@ sealed interface DatabaseDriver permits PostgresDriver, MariaDbDriver, H2Driver 
   /** Returns the name of a schema, quoted for statements. */
   default String quoted(String schema) {
     return SchemaNames.quoted(schema);
+  }
+
+  /** Returns the remedy for a role that may not create or use the schema of a shard. */
+  default String schemaGrantRemedy(String schema) {
+    return "Run: grant connect, create on database DATABASE to USER; or have an administrator run the script"
+        + " of ./mq storage ddl --shards, and set escrowmq.storage.jdbc.schema=validate.";
   }
 
   /** Adapts the engine's statements to the databases of this driver. */

@@ -5,14 +5,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.Properties;
-import javax.sql.DataSource;
 
 /**
  * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so
  * this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds advice on the
  * fix to that driver's login errors.
  */
-public final class DriverConnections {
+final class DriverConnections {
 
   /** Uses TLS without verification if the server offers TLS. */
   static final String PREFERRED_TLS = "preferred";
@@ -25,12 +24,6 @@ public final class DriverConnections {
   private static final String UNTRUSTED = "Self signed certificates";
 
   private DriverConnections() {}
-
-  /** Returns a source of new connections, for a pool. */
-  public static DataSource dataSource(JdbcUrl url, Properties properties) {
-    Connector connector = connector(url);
-    return new PlainDataSource(() -> connector.open(url.text(), properties));
-  }
 
   /** Opens connections to the hosts of one URL. */
   interface Connector {

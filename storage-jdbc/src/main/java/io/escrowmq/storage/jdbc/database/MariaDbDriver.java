@@ -1,9 +1,16 @@
 package io.escrowmq.storage.jdbc.database;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -15,11 +22,29 @@ import org.jspecify.annotations.Nullable;
  */
 record MariaDbDriver() implements DatabaseDriver {
 
-  static final String SQL_MODE =
-      "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
+  /**
+   * The settings that all products have. The SQL mode is strict, because a database that truncates
+   * values instead of rejecting them would lose data.
+   */
+  private static final String SESSION =
+      "set autocommit = 1, sql_select_limit = 9223372036854775807,"
+          + " sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
 
-  private static final String READ_ONLY =
-      "show global variables where variable_name in ('read_only', 'innodb_read_only')";
+  /**
+   * The settings that TiDB or OceanBase may lack, and that are therefore set only if they differ.
+   */
+  private static final Map<String, String> OPTIONAL_SESSION =
+      Map.of("completion_type", "NO_CHAIN", "sql_safe_updates", "OFF", "sql_big_selects", "ON");
+
+  private static final List<String> READ_ONLY =
+      List.of(
+          "super_read_only",
+          "read_only",
+          "innodb_read_only",
+          "transaction_read_only",
+          "tx_read_only");
+
+  private static final Set<String> OFF = Set.of("OFF", "0");
 
   @Override
   public Properties properties(JdbcOptions options, String role) {
@@ -33,9 +58,6 @@ record MariaDbDriver() implements DatabaseDriver {
     // As in other databases, row counts include all matched rows, whether or not they changed.
     properties.setProperty("useAffectedRows", "false");
     properties.setProperty("allowLocalInfile", "false");
-    // Use a strict SQL mode, because a database that truncates values instead of rejecting them
-    // would lose data.
-    properties.setProperty("sessionVariables", SQL_MODE);
     return properties;
   }
 
@@ -58,9 +80,74 @@ record MariaDbDriver() implements DatabaseDriver {
   }
 
   @Override
-  public boolean acceptsWrites(Handle handle) {
-    return handle.select(READ_ONLY).map((row, _) -> row.getString(2)).list().stream()
-        .allMatch(List.of("OFF", "0")::contains);
+  public void overrideDefaults(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(SESSION);
+      for (var found : variables(connection, OPTIONAL_SESSION.keySet()).entrySet()) {
+        String wanted = OPTIONAL_SESSION.get(found.getKey());
+        if (!found.getValue().equals(wanted)) {
+          statement.execute("set " + found.getKey() + " = '" + wanted + "'");
+        }
+      }
+    }
+  }
+
+  @Override
+  public Optional<String> readOnlyReason(Connection connection) throws SQLException {
+    Map<String, String> found = variables(connection, READ_ONLY);
+    return READ_ONLY.stream()
+        .filter(name -> !OFF.contains(found.getOrDefault(name, "OFF")))
+        .findFirst()
+        .map(name -> name + " = " + found.get(name));
+  }
+
+  /**
+   * Reads only {@code read_only}, which {@code super_read_only} implies. The other variables do not
+   * change during a session.
+   */
+  @Override
+  public boolean hasBecomeReadOnly(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("select @@global.read_only")) {
+      return row.next() && !OFF.contains(row.getString(1));
+    }
+  }
+
+  /**
+   * Returns true if the account or an active role has any global privilege. The privileges that
+   * bypass {@code read_only} are all global, but differ between products and versions.
+   */
+  @Override
+  public boolean mayBypassReadOnly(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("show grants")) {
+      while (row.next()) {
+        String grant = row.getString(1);
+        if (grant.contains(" ON *.* ") && !grant.startsWith("GRANT USAGE ON ")) {
+          return true;
+        }
+      }
+      return false;
+    } catch (SQLException e) {
+      if (SqlFailure.of(e) == SqlFailure.RETRY) {
+        throw e;
+      }
+      // A server without grant tables rejects the statement. A lost connection fails the next one.
+      return true;
+    }
+  }
+
+  private static Map<String, String> variables(Connection connection, Collection<String> names)
+      throws SQLException {
+    String query = "show variables where variable_name in ('" + String.join("', '", names) + "')";
+    Map<String, String> values = new HashMap<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      while (row.next()) {
+        values.put(row.getString(1), row.getString(2));
+      }
+    }
+    return values;
   }
 
   @Override
@@ -76,6 +163,15 @@ record MariaDbDriver() implements DatabaseDriver {
   @Override
   public String quoted(String schema) {
     return SchemaNames.quoted(schema).replace('"', '`');
+  }
+
+  @Override
+  public String schemaGrantRemedy(String schema) {
+    return "Run: grant select, insert, update, delete, create, alter, index, drop, create view,"
+        + " show view on "
+        + quoted(schema)
+        + ".* to USER; and the same for the other shards. With partial_revokes = ON, MySQL does"
+        + " not expand wildcards in grants.";
   }
 
   @Override

@@ -81,8 +81,6 @@ final class MySqlDialect extends MySqlFamilyDialect {
   /** Makes every read see all acknowledged commits, whatever the database's defaults are. */
   @Override
   public void prepare(Handle handle) throws SQLException {
-    // Set the SQL mode again, because sessionVariables in the URL replace those of the engine.
-    handle.execute("set " + MariaDbDriver.SQL_MODE);
     if (product.kind() == DatabaseProduct.Kind.TIDB) {
       // TiDB has READ COMMITTED only for pessimistic transactions.
       handle.execute("set tidb_txn_mode = 'pessimistic'");
@@ -90,25 +88,7 @@ final class MySqlDialect extends MySqlFamilyDialect {
       // Raise the transaction timeout to one day (in microseconds), because a backup runs as a
       // single transaction.
       handle.execute("set ob_read_consistency = 'STRONG', ob_trx_timeout = 86400000000");
-    } else {
-      requirePrimary(handle);
-    }
-  }
-
-  /**
-   * Rejects a read-only host by checking its variables. Waiting for a write to fail is not enough,
-   * because a privileged user can write despite {@code read_only}.
-   */
-  private static void requirePrimary(Handle handle) throws SQLException {
-    MySqlSettings settings = MySqlSettings.of(handle);
-    Optional<String> readOnly = settings.readOnlyVariable();
-    if (readOnly.isPresent()) {
-      throw new SQLNonTransientConnectionException(
-          "the host is read-only (%s = ON), and a replica has stale data: name the primary in the URL"
-              .formatted(readOnly.get()),
-          "08004");
-    }
-    if (settings.readsStaleDataAfterFailover()) {
+    } else if (MySqlSettings.of(handle).readsStaleDataAfterFailover()) {
       handle.execute("set group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'");
     }
   }

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.database;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +16,8 @@ import org.jdbi.v3.core.Handle;
 record MySqlSettings(Map<String, String> values) {
 
   private static final String READ =
-      "show variables where variable_name in ('read_only', 'super_read_only', 'innodb_read_only',"
-          + " 'group_replication_single_primary_mode', 'group_replication_consistency', 'wsrep_on',"
+      "show variables where variable_name in ("
+          + "'group_replication_single_primary_mode', 'group_replication_consistency', 'wsrep_on',"
           + " 'log_bin', 'binlog_format', 'sync_binlog', 'innodb_flush_log_at_trx_commit',"
           + " 'innodb_doublewrite', 'innodb_flush_method')";
 
@@ -42,13 +41,6 @@ record MySqlSettings(Map<String, String> values) {
         .collectToMap(
             variable -> variable.getKey().toLowerCase(Locale.ROOT),
             variable -> variable.getValue().toUpperCase(Locale.ROOT));
-  }
-
-  /** Returns the variable that marks the server as a replica or a former primary, if one does. */
-  Optional<String> readOnlyVariable() {
-    return List.of("super_read_only", "read_only", "innodb_read_only").stream()
-        .filter(name -> is(name, "ON"))
-        .findFirst();
   }
 
   /** Whether a newly elected primary answers before it has applied the commits of the old one. */

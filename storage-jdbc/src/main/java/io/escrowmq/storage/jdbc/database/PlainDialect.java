@@ -84,9 +84,6 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
     PostgresDialect.setTimeouts(handle);
-    if (product == DatabaseProduct.Kind.POSTGRESQL) {
-      PostgresDialect.enableSynchronousCommit(handle);
-    }
   }
 
   @Override

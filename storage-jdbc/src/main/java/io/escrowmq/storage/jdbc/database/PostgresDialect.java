@@ -63,21 +63,10 @@ record PostgresDialect() implements SqlDialect {
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    enableSynchronousCommit(handle);
     setTimeouts(handle);
     handle.execute("set tcp_keepalives_idle = 5");
     handle.execute("set tcp_keepalives_interval = 2");
     handle.execute("set tcp_keepalives_count = 3");
-  }
-
-  /**
-   * Makes commits synchronous, so that a durable write is durable even if the database's default is
-   * not.
-   */
-  static void enableSynchronousCommit(Handle handle) {
-    if (show(handle, "synchronous_commit").equals("off")) {
-      handle.execute("set synchronous_commit = on");
-    }
   }
 
   /**

@@ -1,11 +1,17 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.StorageException;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /** PostgreSQL, and the distributed databases that use its protocol. */
 record PostgresDriver() implements DatabaseDriver {
@@ -13,6 +19,14 @@ record PostgresDriver() implements DatabaseDriver {
   private static final String SCHEMA = "currentSchema";
   private static final String TABLES =
       "select to_regclass('mq_group') is not null, to_regclass('mq_bucket') is not null";
+
+  /**
+   * Makes commits synchronous. The value {@code on} is set too, because a reloaded configuration
+   * changes every setting that a session has only inherited.
+   */
+  private static final String SYNCHRONOUS_COMMIT =
+      "select set_config('synchronous_commit', 'on', false) where version() not like 'Cockroach%'"
+          + " and current_setting('synchronous_commit') in ('on', 'off')";
 
   private record Tables(boolean exist, boolean partitioned) {}
 
@@ -28,7 +42,7 @@ record PostgresDriver() implements DatabaseDriver {
   }
 
   /**
-   * Omits the schema, which {@link #configure} sets after connecting. The driver would send the
+   * Omits the schema, which {@link #setSearchPath} sets after connecting. The driver would send the
    * schema as the startup parameter {@code search_path}, which PgBouncer either refuses or ignores.
    */
   @Override
@@ -39,15 +53,42 @@ record PostgresDriver() implements DatabaseDriver {
   }
 
   @Override
-  public void configure(Handle handle, JdbcUrl url) {
-    String schema = url.parameters().get(SCHEMA);
-    if (schema != null) {
-      String _ =
-          handle
-              .select("select set_config('search_path', ?, false)", schema)
-              .mapTo(String.class)
-              .one();
+  public String setSearchPath(Handle handle, JdbcUrl url, @Nullable String previous) {
+    return handle
+        .select(
+            "select set_config('search_path', coalesce(?, current_setting('search_path')), false)")
+        .bind(0, url.parameters().getOrDefault(SCHEMA, previous))
+        .mapTo(String.class)
+        .one();
+  }
+
+  @Override
+  public void overrideDefaults(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(SYNCHRONOUS_COMMIT);
     }
+  }
+
+  @Override
+  public Optional<String> readOnlyReason(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("show transaction_read_only")) {
+      return row.next() && row.getString(1).equals("on")
+          ? Optional.of("transaction_read_only = on")
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * Detects a default that has changed during a transaction, which could still commit. PostgreSQL
+   * reports this setting to its clients since version 14.
+   */
+  @Override
+  public Optional<String> reportedReadOnlyReason(Connection connection) throws SQLException {
+    String name = "default_transaction_read_only";
+    return "on".equals(connection.unwrap(PGConnection.class).getParameterStatus(name))
+        ? Optional.of(name + " = on")
+        : Optional.empty();
   }
 
   /** Connects only to the primary, because a standby would return stale data. */

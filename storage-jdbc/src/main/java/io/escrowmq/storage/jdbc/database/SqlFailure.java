@@ -22,8 +22,8 @@ public enum SqlFailure {
   /** The database is out of space. */
   FULL,
   /**
-   * The statement would fail with any data, because the database lacks memory or the role lacks a
-   * privilege.
+   * The database failed for a reason that is not known to be the data, such as a lack of memory or
+   * a missing privilege. Every unknown error is of this kind.
    */
   UNABLE,
   /** The database rejects this data. */
@@ -49,8 +49,11 @@ public enum SqlFailure {
           "53300", "57P01", "57P02", "57P03", "57P04", "57P05", "25006", "25P03", "25P04", "90067",
           "90098", "90121", "40003");
 
-  /** PostgreSQL's error classes for insufficient resources, system errors and internal errors. */
-  private static final Set<String> UNABLE_CLASSES = Set.of("53", "58", "XX");
+  /**
+   * The SQLSTATE classes that mean {@link #REFUSED}: data exception, integrity constraint, check
+   * option, and program limit (such as the size of an index entry).
+   */
+  private static final Set<String> REFUSED_CLASSES = Set.of("22", "23", "44", "54");
 
   private static final Set<String> MISSING_TABLE_STATES =
       Set.of("42P01", "42S02", "42S03", "42S04");
@@ -86,10 +89,10 @@ public enum SqlFailure {
           4031, 4012, 9001, 9002, 9003, 9004, 9005);
 
   /**
-   * The MySQL and MariaDB error codes that mean {@link #UNABLE}: too many prepared statements; a
-   * binary log that cannot record the statement.
+   * The MySQL and MariaDB error codes that mean {@link #REFUSED}: row too large, truncated value,
+   * incorrect value, MySQL's check constraint; TiDB's transaction or entry that is too large.
    */
-  private static final Set<Integer> UNABLE_CODES = Set.of(1461, 1665);
+  private static final Set<Integer> REFUSED_CODES = Set.of(1118, 1265, 1366, 3819, 8004, 8025);
 
   /**
    * The MySQL and MariaDB error codes for a missing privilege on the database, a table, a column or
@@ -118,12 +121,26 @@ public enum SqlFailure {
     for (Throwable cause : unwrap(failure)) {
       if (cause instanceof SQLException one) {
         SqlFailure found = ofOne(one);
-        if (found != REFUSED) {
+        if (found != UNABLE) {
           return found;
         }
       }
     }
-    return REFUSED;
+    return UNABLE;
+  }
+
+  /**
+   * Whether a new session might not have this failure. Syntax errors, missing tables and missing
+   * privileges (SQLSTATE class 42) are the same in all sessions.
+   */
+  static boolean mayDependOnSession(Exception failure) {
+    String state = state(unwrap(failure));
+    return of(failure) == UNABLE && !state.isEmpty() && !state.startsWith("42");
+  }
+
+  /** Whether the database has rejected the user or the password. */
+  static boolean isRejectedLogin(SQLException failure) {
+    return state(failure).startsWith("28");
   }
 
   /**
@@ -163,7 +180,7 @@ public enum SqlFailure {
   }
 
   /** Whether the server's role lacks a privilege. */
-  static boolean isMissingPrivilege(SQLException failure) {
+  public static boolean isMissingPrivilege(SQLException failure) {
     return isOneOf(failure, MISSING_PRIVILEGE_STATES, MISSING_PRIVILEGE_CODES);
   }
 
@@ -178,10 +195,8 @@ public enum SqlFailure {
       return LOST;
     }
     String state = state(failure);
-    boolean unable = state.length() == 5 && UNABLE_CLASSES.contains(state.substring(0, 2));
-    return unable || UNABLE_CODES.contains(failure.getErrorCode()) || isMissingPrivilege(failure)
-        ? UNABLE
-        : REFUSED;
+    boolean refused = state.length() == 5 && REFUSED_CLASSES.contains(state.substring(0, 2));
+    return refused || REFUSED_CODES.contains(failure.getErrorCode()) ? REFUSED : UNABLE;
   }
 
   private static boolean isOneOf(SQLException failure, Set<String> states, Set<Integer> codes) {
@@ -190,7 +205,8 @@ public enum SqlFailure {
 
   private static boolean isConnection(SQLException failure) {
     return failure instanceof SQLNonTransientConnectionException
-        || failure instanceof SQLTransientConnectionException
+        // MariaDB's driver also uses this class for every server error with an unknown SQLSTATE.
+        || (failure instanceof SQLTransientConnectionException && failure.getErrorCode() <= 0)
         || failure instanceof SQLRecoverableException
         || failure instanceof StoreTakenOverException
         || state(failure).startsWith("08");
@@ -208,6 +224,12 @@ public enum SqlFailure {
   public static StorageException.Overloaded notWritten(String reason) {
     return withoutStack(
         new StorageException.Overloaded("nothing was written: " + reason, RETRY_AFTER));
+  }
+
+  /** Like {@link #notWritten}, for a batch that failed while the database accepts others. */
+  public static StorageException.Overloaded batchNotWritten(String reason) {
+    return withoutStack(
+        new StorageException.Overloaded("nothing was written: " + reason, RETRY_AFTER, true));
   }
 
   /** Returns the exception for a write that was sent to the database and got no response. */

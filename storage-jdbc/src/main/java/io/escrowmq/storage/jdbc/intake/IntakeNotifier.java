@@ -116,6 +116,7 @@ public final class IntakeNotifier {
         pause(timeout);
         return;
       }
+      connectionFactory.primary().verify(handle.getConnection());
       int timeoutMs = (int) Math.max(1, timeout.toMillis());
       var _ = handle.getConnection().unwrap(PGConnection.class).getNotifications(timeoutMs);
     } catch (SQLException e) {

@@ -55,6 +55,9 @@ public final class IntakeRows {
   private volatile @Nullable String prefix;
   private volatile List<String> advice = List.of();
 
+  /** The generation of the connections from which the watermark was derived. */
+  private long watermarkGeneration;
+
   /**
    * Creates the reader of a table.
    *
@@ -172,6 +175,11 @@ public final class IntakeRows {
   }
 
   public List<IntakeRow> read(int maxRows, long maxBytes) {
+    long generation = readerPool.connectionFactory().primary().generation();
+    if (generation != watermarkGeneration) {
+      watermarkGeneration = generation;
+      lowWatermark.reset();
+    }
     if (lowWatermark.beginPoll(time.nanos())) {
       readerPool
           .read(handle -> dialect().intake().writers(handle, table("")))
@@ -209,7 +217,7 @@ public final class IntakeRows {
     Long[] ids = moved.ids().toArray(Long[]::new);
     String delete = "delete from " + table("") + " where enqueued_at_ms <= ? and <oneOf>";
     int _ =
-        readerPool.read(handle ->
+        readerPool.write(handle ->
             dialect()
                 .bindOneOf(
                     handle.createUpdate(delete).bind(0, moved.newestMs()),
@@ -233,7 +241,7 @@ public final class IntakeRows {
             + table("")
             + " where id = ? and enqueued_at_ms = ?";
     Boolean _ =
-        readerPool.read(pooled ->
+        readerPool.write(pooled ->
             pooled.inTransaction(handle -> {
               boolean both =
                   handle.execute(copy, time.nowMs(), reason, row.id(), row.enqueuedAtMs()) == 1
@@ -275,7 +283,7 @@ public final class IntakeRows {
 
   /** Executes an update in a separate transaction, and returns the number of changed rows. */
   int update(String change, Object... values) {
-    return readerPool.read(handle -> handle.execute(change, values));
+    return readerPool.write(handle -> handle.execute(change, values));
   }
 
   private String findPrefix(Handle handle) throws SQLException {

@@ -1,19 +1,17 @@
 package io.escrowmq.storage.jdbc.journal;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
-import io.escrowmq.storage.jdbc.database.DriverConnections;
+import io.escrowmq.storage.jdbc.database.ConnectionPool;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.JdbiFactory;
+import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.jdbi.v3.core.statement.SqlStatements;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +35,10 @@ public final class JournalCheck implements AutoCloseable {
   private static final NetworkTimeouts NETWORK =
       new NetworkTimeouts(CONNECT_SECONDS, STATEMENT_SECONDS + 1);
 
-  /** The timeout for validating an idle connection. */
-  private static final long VALIDATION_MS = 1_000;
-
   private static final String COMMITTED = "C";
   private static final String ROLLED_BACK = "R";
 
-  private final HikariDataSource database;
-  private final Jdbi jdbi;
+  private final ConnectionPool database;
   private final String insert;
   private final String select;
 
@@ -54,31 +48,24 @@ public final class JournalCheck implements AutoCloseable {
   /** Creates a check that connects on first use. Rejects the URL of an unsupported database. */
   public JournalCheck(JournalLocation location) {
     JdbcUrl url = JdbcUrl.of(location.url());
-    HikariConfig config = new HikariConfig();
-    config.setMaximumPoolSize(CONNECTIONS);
-    config.setMinimumIdle(0);
-    config.setConnectionTimeout(TimeUnit.SECONDS.toMillis(CONNECT_SECONDS));
-    config.setValidationTimeout(VALIDATION_MS);
     Properties properties = new Properties();
     properties.putAll(NETWORK.properties(url.text()));
     Optional.ofNullable(location.username()).ifPresent(user -> properties.put("user", user));
     Optional.ofNullable(location.password()).ifPresent(word -> properties.put("password", word));
     properties.putAll(url.parameters());
-    if (url.text().startsWith("jdbc:postgresql:")) {
-      // Connects only to the primary, because a standby lacks the newest transactions and cannot
-      // insert the rollback row.
-      properties.put("targetServerType", "primary");
-    }
-    config.setDataSource(DriverConnections.dataSource(url, properties));
-    config.setInitializationFailTimeout(-1);
-    config.setAutoCommit(true);
+    // Only the primary may answer, because a replica lacks the newest transactions.
+    PrimaryConnector primary = new PrimaryConnector(url);
     // Under repeatable read, MariaDB deadlocks here, and a row that the check waited for stays
     // invisible.
-    config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-    config.setPoolName("journal-check");
-    this.database = new HikariDataSource(config);
-    this.jdbi = JdbiFactory.create(database::getConnection);
-    jdbi.getConfig(SqlStatements.class).setQueryTimeout(STATEMENT_SECONDS);
+    int isolation = Connection.TRANSACTION_READ_COMMITTED;
+    this.database =
+        new ConnectionPool(
+            new ConnectionPool.Settings("journal-check", 0, CONNECTIONS, isolation),
+            primary,
+            () -> primary.open(properties, connection -> connection),
+            connections ->
+                JdbiFactory.create(connections)
+                    .configure(SqlStatements.class, it -> it.setQueryTimeout(STATEMENT_SECONDS)));
     // Without "on conflict", PostgreSQL would log a duplicate-key error whenever the checked
     // transaction has committed.
     String quietly =
@@ -151,7 +138,11 @@ public final class JournalCheck implements AutoCloseable {
    * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Verdict> settle(String key) throws SQLException {
-    try (Handle handle = jdbi.open()) {
+    return database.write(handle -> settle(handle, key));
+  }
+
+  private Optional<Verdict> settle(Handle handle, String key) throws SQLException {
+    try {
       return tombstone(handle, key) ? Optional.of(Verdict.ROLLED_BACK) : read(handle, key);
     } catch (JdbiException e) {
       SQLException failure = SqlFailure.unwrap(e);

@@ -29,7 +29,8 @@ public record IntakeRowsToDelete(String table, MovedRows rows) {
     int expected = rows.ids().size();
     if (deleted != expected) {
       throw new SQLException(
-          expected - deleted + " of " + expected + " rows of " + table + " are gone or locked");
+          expected - deleted + " of " + expected + " rows of " + table + " are gone or locked",
+          "22000");
     }
   }
 }

@@ -38,6 +38,9 @@ public final class GroupCommitWriter implements Runnable {
   private final TimeSource time;
   private @Nullable WriterSession session;
 
+  /** Whether writes keep failing, so that a new session must pass a {@link WriteProbe}. */
+  private boolean needsProbe;
+
   /** The last logged reason for a rejected batch. */
   private String lastRejection = "";
 
@@ -76,11 +79,12 @@ public final class GroupCommitWriter implements Runnable {
       // Reconnect before taking jobs: while reconnecting blocks, the jobs stay in the queue, where
       // the watchdog can fail them as certainly not written.
       reconnect();
-      List<WriterJob> group = jobs.take(session == null ? RECONNECT_MS : IDLE_MS);
+      List<WriterJob> group = jobs.take(session == null && !needsProbe ? RECONNECT_MS : IDLE_MS);
       watchdog.workStarted(group);
       try {
         work(group);
         heartbeatIfDue();
+        healthTracker.expireBatchFailure(time.nanos());
       } catch (RuntimeException e) {
         LOG.error("the writer hit an unexpected error; the group is rejected", e);
         onConnectionLost(e);
@@ -227,6 +231,7 @@ public final class GroupCommitWriter implements Runnable {
       }
       case LOST -> {
         onConnectionLost(failure);
+        needsProbe |= attempt >= MAX_ATTEMPTS;
         if (attempt < MAX_ATTEMPTS && reconnect()) {
           write(group, attempt + 1);
         } else {
@@ -240,8 +245,31 @@ public final class GroupCommitWriter implements Runnable {
             new StorageException.Full(
                 "the database is out of space: " + SqlFailure.firstLine(failure), failure));
       }
-      case UNABLE, REFUSED -> split(group, failure);
+      case UNABLE -> {
+        if (probe()) {
+          split(group, failure);
+        } else {
+          fail(group, SqlFailure.notWritten(healthTracker.reason()));
+        }
+      }
+      case REFUSED -> split(group, failure);
     }
+  }
+
+  /** Returns true if the database can store messages; otherwise marks the store as down. */
+  private boolean probe() {
+    WriterSession open = session;
+    if (open == null) {
+      return false;
+    }
+    try {
+      WriteProbe.run(open, time.nowMs());
+      needsProbe = false;
+    } catch (SQLException e) {
+      needsProbe = true;
+      onConnectionLost(e);
+    }
+    return !needsProbe;
   }
 
   private void split(List<WriterJob.Write> group, SQLException failure) {
@@ -254,11 +282,18 @@ public final class GroupCommitWriter implements Runnable {
       lastRejection = reason;
       LOG.warn("the database refused a batch (repeats of this reason are not logged): {}", reason);
     }
+    if (SqlFailure.of(failure) == SqlFailure.REFUSED) {
+      fail(
+          group,
+          new IllegalArgumentException("the database refused the batch: " + reason, failure));
+      return;
+    }
+    healthTracker.batchFailed(reason, time.nanos());
     fail(
         group,
-        SqlFailure.of(failure) == SqlFailure.UNABLE
+        SqlFailure.isMissingPrivilege(failure)
             ? SqlFailure.notWritten(reason)
-            : new IllegalArgumentException("the database refused the batch: " + reason, failure));
+            : SqlFailure.batchNotWritten(reason));
   }
 
   /**
@@ -287,7 +322,7 @@ public final class GroupCommitWriter implements Runnable {
       LOG.info("group {} was not committed and is written again", group);
       write(preparedGroup.group(), attempt + 1);
     } else {
-      fail(preparedGroup.group(), SqlFailure.notWritten(SqlFailure.firstLine(failure)));
+      recover(preparedGroup.group(), failure, attempt);
     }
   }
 
@@ -322,8 +357,15 @@ public final class GroupCommitWriter implements Runnable {
     try {
       WriterSession opened = WriterSession.open(ownership, cache);
       session = opened;
-      healthTracker.up(opened.durability());
+      // The session may be on another host. Before its first write, discard the readers'
+      // connections, and then the bounds that their reads have raised.
+      ownership.connectionFactory().primary().invalidate();
+      cache.dueTimeLowerBounds().reset();
       receiptDispatcher.notifyGrown(opened.grown());
+      if (needsProbe && !probe()) {
+        return false;
+      }
+      healthTracker.up(opened.durability());
       return true;
     } catch (StoreRewoundException e) {
       healthTracker.rewound(e);
@@ -348,7 +390,6 @@ public final class GroupCommitWriter implements Runnable {
     WriterSession lost = session;
     session = null;
     cache.tail().clear();
-    cache.dueTimeLowerBounds().reset();
     if (lost != null) {
       ownership.sessionEnded(lost.counters().lastGroup, reason);
       close(lost);

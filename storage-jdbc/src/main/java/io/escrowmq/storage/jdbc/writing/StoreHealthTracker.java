@@ -19,6 +19,12 @@ public final class StoreHealthTracker {
       "Look for another server on the same tables. If this server should own them, stop the other"
           + " server and restart this one.";
 
+  /** How long the store counts as degraded after the database has failed a single batch. */
+  private static final Duration BATCH_FAILURE_PERIOD = Duration.ofMinutes(1);
+
+  /** When the last such failure occurred, if it is still reported. Used by the writer only. */
+  private @Nullable Long batchFailedNs;
+
   private volatile CommitDurability durability;
   private volatile StorageHealth health;
   private volatile StoreCounters counters;
@@ -111,14 +117,33 @@ public final class StoreHealthTracker {
     health = whenUp(found);
   }
 
+  /** Records that the database has failed a batch without blaming its data, but accepts others. */
+  void batchFailed(String reason, long nowNs) {
+    batchFailedNs = nowNs;
+    health =
+        new StorageHealth(
+            StorageHealth.State.DEGRADED,
+            "the database fails some writes: " + reason,
+            "Look up the error in the database's log, and check the tables' privileges and triggers.");
+  }
+
+  void expireBatchFailure(long nowNs) {
+    if (batchFailedNs != null && nowNs - batchFailedNs >= BATCH_FAILURE_PERIOD.toNanos()) {
+      batchFailedNs = null;
+      if (health.writable()) {
+        health = whenUp(durability);
+      }
+    }
+  }
+
   public void down(Exception reason) {
     worsen(
         StorageHealth.State.DOWN,
         "the database cannot be used: " + SqlFailure.firstLine(reason),
         reason instanceof StoreTakenOverException
             ? TAKEN_OVER_REMEDY
-            : "Check that the database is up and reachable with the configured URL; the"
-                + " engine reconnects automatically.");
+            : "Check that the database is up and reachable with the configured URL, and accepts"
+                + " writes; the engine reconnects automatically.");
   }
 
   /**

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
+import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
@@ -32,6 +33,7 @@ public final class WriterSession {
 
   private final Handle handle;
   private final SqlDialect dialect;
+  private final PrimaryConnector primary;
   private final QueueHeadCache queueHeadCache;
   private final BucketRegistry bucketRegistry;
   private final RewindDetector rewindDetector;
@@ -48,6 +50,7 @@ public final class WriterSession {
       StoreCounters counters) {
     this.handle = handle;
     this.dialect = ownership.connectionFactory().dialect();
+    this.primary = ownership.connectionFactory().primary();
     this.rewindDetector = ownership.rewindDetector();
     this.queueHeadCache = queueHeadCache;
     this.bucketRegistry = bucketRegistry;
@@ -137,8 +140,9 @@ public final class WriterSession {
         // unowned, so that the server does not wait for its own heartbeats to time out.
         groups.add(ownership.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
       }
+      ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
       ownership.beforeFirstCommit(newest.nextEpoch());
-      handle.getConnection().commit();
+      commitOnPrimary(handle, ownership.connectionFactory().primary());
       dialect.ensureDurability(handle, true);
       if (ownership.isRewound()) {
         throw new StoreRewoundException(true);
@@ -198,6 +202,7 @@ public final class WriterSession {
   /** Executes the group in a transaction that is not committed yet. */
   public PreparedGroup prepare(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
+    primary.verify(handle.getConnection());
     GroupOverlay overlay = new GroupOverlay(counters.copy(), queueHeadCache);
     boolean durable = group.stream().anyMatch(job -> job.batch().durable());
     if (!durable) {
@@ -233,6 +238,8 @@ public final class WriterSession {
         groupFlusher.write(overlay);
       }
     }
+    // A failure here is a certain rollback, unlike one in the commit.
+    primary.verifyCommit(handle.getConnection());
     return new PreparedGroup(
         overlay, group, results, changes, durable, changes && isSignificant(overlay, durable));
   }
@@ -260,6 +267,7 @@ public final class WriterSession {
   }
 
   private void commitDurably(StoreCounters changed) throws SQLException {
+    primary.verifyCommit(handle.getConnection());
     commit();
     dialect.ensureDurability(handle, true);
     counters = changed;
@@ -271,12 +279,22 @@ public final class WriterSession {
    */
   private void commit() throws SQLException {
     try {
-      handle.getConnection().commit();
+      commitOnPrimary(handle, primary);
     } catch (SQLException e) {
       if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isRolledBack(e)) {
         throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
       }
       throw e;
+    }
+  }
+
+  private static void commitOnPrimary(Handle handle, PrimaryConnector primary) throws SQLException {
+    handle.getConnection().commit();
+    try {
+      primary.verifyCommit(handle.getConnection());
+    } catch (SQLException e) {
+      // Report an unknown outcome, so that no caller takes this failure for a rollback.
+      throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
     }
   }
 
@@ -298,10 +316,11 @@ public final class WriterSession {
   }
 
   /**
-   * Checks that the database responds and that its newest group is this session's, and writes a
-   * heartbeat row if other servers need one.
+   * Checks that the host is still the primary and that its newest group is this session's, and
+   * writes a heartbeat row if other servers need one.
    */
   public void ping() throws SQLException {
+    primary.verify(handle.getConnection());
     if (needsHeartbeats()) {
       commitEmptyGroup(epoch());
       return;

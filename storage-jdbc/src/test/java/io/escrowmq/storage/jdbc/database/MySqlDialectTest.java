@@ -80,6 +80,14 @@ final class MySqlDialectTest {
     "9005, LOST",
     "4031, LOST",
     "1461, UNABLE",
+    "1105, UNABLE",
+    "8027, UNABLE",
+    "8120, UNABLE",
+    "8175, UNABLE",
+    "4013, UNABLE",
+    "4030, UNABLE",
+    "4038, UNABLE",
+    "3819, REFUSED",
     "8025, REFUSED"
   })
   void onlyAnErrorAboutTheDataIsBlamedOnTheMessage(int code, SqlFailure kind) {

@@ -149,7 +149,9 @@ class SqlDialectTest {
     "53200, 0, UNABLE", // PostgreSQL: out of memory
     "42501, 0, UNABLE", // PostgreSQL: missing right
     "XX001, 0, UNABLE", // PostgreSQL: data corrupted
-    "42P01, 0, REFUSED", // PostgreSQL: no such table
+    "42P01, 0, UNABLE", // PostgreSQL: no such table
+    "P0001, 0, UNABLE", // PostgreSQL: raised by a trigger
+    "54000, 0, REFUSED", // PostgreSQL: index entry too large
     "22P05, 0, REFUSED" // PostgreSQL: a character that the encoding does not have
   })
   void whatACodeMeans(String state, int code, SqlFailure meaning) {

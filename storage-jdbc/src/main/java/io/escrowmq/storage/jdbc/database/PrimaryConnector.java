@@ -1,0 +1,186 @@
+package io.escrowmq.storage.jdbc.database;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects to the primary of a database, and verifies that each connection is still on the primary.
+ * A planned switchover ends no session, so a connection can outlive the role of its host. One rule
+ * holds for all connections to a database:
+ *
+ * <ul>
+ *   <li>The host must accept writes when the connection is opened, and is checked again before a
+ *       use if the last check is a second old.
+ *   <li>If the database would let a session commit on a read-only host, the host is also checked
+ *       before and after each commit.
+ *   <li>A failed check or a lost connection starts a new <em>generation</em>. A {@link
+ *       ConnectionPool} lends no connection of an earlier generation.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+public final class PrimaryConnector {
+
+  private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private final DatabaseDriver driver;
+  private final DriverConnections.Connector connector;
+  private final List<String> hosts;
+
+  /** The system clock, because hosts change their roles in real time. */
+  private final TimeSource time = TimeSource.system();
+
+  private final AtomicLong generation = new AtomicLong();
+  private final Map<Connection, SessionState> sessions =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  /**
+   * The index of the last primary, which is tried first. A former primary that restarts as writable
+   * therefore gets no connections, and one that is switched off causes no timeouts.
+   */
+  private volatile int lastHost;
+
+  /** Used only by the thread that currently uses the connection. */
+  private static final class SessionState {
+    private final long generation;
+    private long checkedNs;
+    private @Nullable Boolean bypassesReadOnly;
+
+    private SessionState(long generation, long checkedNs) {
+      this.generation = generation;
+      this.checkedNs = checkedNs;
+    }
+  }
+
+  /** Prepares a new connection. After a failure, the next host is tried. */
+  @FunctionalInterface
+  public interface SessionSetup<T> {
+    T apply(Connection connection) throws SQLException;
+  }
+
+  public PrimaryConnector(JdbcUrl url) {
+    this.driver = DatabaseDriver.of(url);
+    this.connector = DriverConnections.connector(url);
+    this.hosts = driver.hosts(url);
+  }
+
+  /** Opens an auto-commit connection to the primary, and returns the result of the setup. */
+  public <T> T open(Properties given, SessionSetup<T> setup) throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(given);
+    properties.putAll(driver.fixedProperties());
+    SQLException last = null;
+    int first = lastHost;
+    for (int i = 0; i < hosts.size(); i++) {
+      int host = (first + i) % hosts.size();
+      try {
+        T opened = connect(hosts.get(host), properties, setup);
+        lastHost = host;
+        return opened;
+      } catch (SQLException | JdbiException e) {
+        SQLException failure = SqlFailure.unwrap(e);
+        if (last != null) {
+          failure.addSuppressed(last);
+        }
+        last = failure;
+      }
+    }
+    throw requireNonNull(last);
+  }
+
+  private <T> T connect(String host, Properties properties, SessionSetup<T> setup)
+      throws SQLException {
+    // Read the generation first, because a switchover can happen while the connection is opened.
+    SessionState session = new SessionState(generation(), time.nanos());
+    Connection connection = connector.open(host, properties);
+    try {
+      driver.overrideDefaults(connection);
+      requireWritable(driver.readOnlyReason(connection));
+      sessions.put(connection, session);
+      return setup.apply(connection);
+    } catch (SQLException | RuntimeException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  /** Throws if the connection's host has become read-only. Queries at most once a second. */
+  public void verify(Connection connection) throws SQLException {
+    SessionState session = sessionOf(connection);
+    long nowNs = time.nanos();
+    if (nowNs - session.checkedNs >= CHECK_INTERVAL_NS) {
+      check(connection);
+      session.checkedNs = nowNs;
+    }
+  }
+
+  /**
+   * Throws if the connection's host has become read-only but would accept this session's commit.
+   * Call this method before a commit, and again before relying on the commit: the next primary may
+   * lack a commit that was concurrent with the switchover.
+   */
+  public void verifyCommit(Connection connection) throws SQLException {
+    SessionState session = sessionOf(connection);
+    if (session.bypassesReadOnly == null) {
+      session.bypassesReadOnly = driver.mayBypassReadOnly(connection);
+    }
+    if (session.bypassesReadOnly) {
+      check(connection);
+    } else {
+      requireWritable(driver.reportedReadOnlyReason(connection));
+    }
+  }
+
+  private void check(Connection connection) throws SQLException {
+    if (driver.hasBecomeReadOnly(connection)) {
+      invalidate(generationOf(connection));
+      requireWritable(driver.readOnlyReason(connection));
+    }
+  }
+
+  private static void requireWritable(Optional<String> readOnlyReason) throws SQLException {
+    if (readOnlyReason.isPresent()) {
+      throw new SQLNonTransientConnectionException(
+          "the host is read-only (%s), and a replica has stale data: name the primary in the URL"
+              .formatted(readOnlyReason.get()),
+          "08001");
+    }
+  }
+
+  /** Returns a number that rises whenever another host may have become the primary. */
+  public long generation() {
+    return generation.get();
+  }
+
+  long generationOf(Connection connection) throws SQLException {
+    return sessionOf(connection).generation;
+  }
+
+  /** Starts a new generation. */
+  public void invalidate() {
+    generation.incrementAndGet();
+  }
+
+  /** Starts a new generation, unless the generation of a failed connection has already ended. */
+  void invalidate(long failedGeneration) {
+    generation.compareAndSet(failedGeneration, failedGeneration + 1);
+  }
+
+  private SessionState sessionOf(Connection connection) throws SQLException {
+    return requireNonNull(sessions.get(connection.unwrap(Connection.class)));
+  }
+}
