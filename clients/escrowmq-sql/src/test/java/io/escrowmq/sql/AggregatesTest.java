@@ -109,8 +109,11 @@ class AggregatesTest {
                 .closeWindows()
                 .read("o"))
         .containsExactly("{'s':'2026-10-24T22:00:00Z','e':'2026-10-25T23:00:00Z'}");
-    assertThatThrownBy(() -> run(script.replace("'1' MINUTE", "'6' HOUR")))
-        .hasMessageContaining("aligned to UTC");
+    assertThat(
+            run(script.replace("'1' MINUTE", "'6' HOUR"), "'a' 1 '2026-10-25T05:00:00'")
+                .closeWindows()
+                .read("o"))
+        .containsExactly("{'s':'2026-10-24T22:00:00Z','e':'2026-10-25T05:00:00Z'}");
   }
 
   @Test

@@ -8,19 +8,19 @@ import io.escrowmq.streams.runtime.StateSlot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tumbling, hopping and calendar-day windows, whose bounds do not depend on the events. Each
- * window's accumulator is stored in a {@link StateSlot} whose numbers are the window's end and
- * start.
+ * The windows of a {@link WindowGrid}, whose bounds do not depend on the events. Each window's
+ * accumulator is stored in a {@link StateSlot} whose numbers are the window's end and start.
  */
-record FixedWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
+record FixedWindows<V>(WindowGrid grid, long graceMs, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {
 
   @Override
   public boolean add(KeySlots key, V value, @Nullable Results changes) {
     boolean accepted = false;
     long timeMs = key.context().timeMs();
-    for (StateSlot window : definition.windowsContaining(timeMs)) {
-      if (window.first() + definition.graceMs() > key.watermark()) {
+    for (WindowGrid.Bounds bounds : grid.containing(timeMs)) {
+      StateSlot window = new StateSlot(0, bounds.endMs(), bounds.startMs());
+      if (window.first() + graceMs > key.watermark()) {
         byte[] accumulator = aggregator.adder().add(key.state().get(window), value, timeMs);
         key.put(window, accumulator);
         accepted = true;
@@ -34,7 +34,7 @@ record FixedWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
 
   @Override
   public long dueMs(KeyState state) {
-    return KeySlots.due(state, 0, definition.graceMs());
+    return KeySlots.due(state, 0, graceMs);
   }
 
   @Override
@@ -48,6 +48,6 @@ record FixedWindows<V>(WindowDefinition definition, Aggregator<V, ?> aggregator)
 
   @Override
   public long delayMs() {
-    return definition.graceMs();
+    return graceMs;
   }
 }

@@ -1,51 +1,45 @@
 package io.escrowmq.streams;
 
-import io.escrowmq.streams.runtime.StateSlot;
+import io.escrowmq.streams.WindowGrid.Length;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a window definition.
  *
- * @param sizeMs the window size; for sessions, the gap
+ * @param sizeMs the size of trailing windows, or the gap of sessions
+ * @param grid the bounds of fixed windows; null for the other kinds
  */
-record WindowDefinition(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
+record WindowDefinition(Kind kind, long sizeMs, @Nullable WindowGrid grid, long graceMs)
     implements Windows {
   static final long DEFAULT_GRACE_MS = 10_000;
 
-  private static final int MAX_OVERLAPPING = 500;
   private static final Duration MAX_DURATION = Duration.ofDays(3_653);
 
   enum Kind {
-    HOPPING,
-    DAYS,
+    FIXED,
     TRAILING,
     SESSION
   }
 
   static WindowDefinition of(Kind kind, Duration size) {
     return new WindowDefinition(
-        kind, millis("the length of a window", size, 1), 0, ZoneOffset.UTC, DEFAULT_GRACE_MS);
+        kind, millis("the length of a window", size, 1), null, DEFAULT_GRACE_MS);
   }
 
   static WindowDefinition hopping(Duration size, Duration advance) {
     long sizeMs = millis("the length of a window", size, 1);
     long advanceMs = millis("the advance of windows", advance, 1);
-    if (advanceMs > sizeMs || sizeMs > MAX_OVERLAPPING * advanceMs) {
+    if (advanceMs > sizeMs || sizeMs > WindowGrid.MAX_OVERLAPPING * advanceMs) {
       throw new IllegalArgumentException(
           "windows of %s cannot advance by %s: each event must fall into 1 to %s of them"
-              .formatted(size, advance, MAX_OVERLAPPING));
+              .formatted(size, advance, WindowGrid.MAX_OVERLAPPING));
     }
-    return new WindowDefinition(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, DEFAULT_GRACE_MS);
+    return fixed(new WindowGrid(Length.of(size), Length.of(advance), Length.ZERO, false, null));
   }
 
-  static WindowDefinition days(ZoneId zone) {
-    return new WindowDefinition(Kind.DAYS, 0, 0, zone, DEFAULT_GRACE_MS);
+  static WindowDefinition fixed(WindowGrid grid) {
+    return new WindowDefinition(Kind.FIXED, 0, grid, DEFAULT_GRACE_MS);
   }
 
   static long millis(String description, Duration time, long minMs) {
@@ -62,35 +56,7 @@ record WindowDefinition(Kind kind, long sizeMs, long advanceMs, ZoneId zone, lon
 
   @Override
   public Windows grace(Duration lateness) {
-    return new WindowDefinition(
-        kind, sizeMs, advanceMs, zone, millis("the grace period", lateness, 0));
-  }
-
-  /**
-   * Returns the windows that contain a time, in order. Each is returned as the slot that stores it,
-   * whose numbers are the window's end and start. Must not be called for session or trailing
-   * windows.
-   */
-  List<StateSlot> windowsContaining(long timeMs) {
-    if (kind == Kind.DAYS) {
-      LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone);
-      return List.of(new StateSlot(0, startOf(day.plusDays(1)), startOf(day)));
-    }
-    if (advanceMs == sizeMs) {
-      long start = timeMs - Math.floorMod(timeMs, sizeMs);
-      return List.of(new StateSlot(0, start + sizeMs, start));
-    }
-    List<StateSlot> windows = new ArrayList<>();
-    for (long start = (Math.floorDiv(timeMs - sizeMs, advanceMs) + 1) * advanceMs;
-        start <= timeMs;
-        start += advanceMs) {
-      windows.add(new StateSlot(0, start + sizeMs, start));
-    }
-    return windows;
-  }
-
-  private long startOf(LocalDate day) {
-    return day.atStartOfDay(zone).toInstant().toEpochMilli();
+    return new WindowDefinition(kind, sizeMs, grid, millis("the grace period", lateness, 0));
   }
 
   /**
@@ -102,11 +68,7 @@ record WindowDefinition(Kind kind, long sizeMs, long advanceMs, ZoneId zone, lon
     Duration size = Duration.ofMillis(sizeMs);
     String windows =
         switch (kind) {
-          case HOPPING ->
-              "windows of "
-                  + size
-                  + (advanceMs == sizeMs ? "" : " every " + Duration.ofMillis(advanceMs));
-          case DAYS -> "days in " + zone;
+          case FIXED -> String.valueOf(grid);
           case TRAILING -> "trailing windows of " + size;
           case SESSION -> "sessions with gaps of " + size;
         };

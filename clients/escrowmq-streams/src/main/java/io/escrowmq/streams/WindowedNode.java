@@ -94,9 +94,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     String how = rules + (onlyClosed ? ", when closed" : "");
     graph.registerName(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
     Aggregator<V, R> aggregator =
-        rules.kind() == WindowDefinition.Kind.HOPPING || rules.kind() == WindowDefinition.Kind.DAYS
-            ? requested
-            : requested.mergeable(values());
+        rules.kind() == WindowDefinition.Kind.FIXED ? requested : requested.mergeable(values());
     TopologyNode node = graph.node(aggregator.kind() + " " + name + " in " + how, keyed.node);
     Step<R> step = new Step<>(name, node, aggregator);
     CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, node);
@@ -221,12 +219,16 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     }
   }
 
-  private static <V> WindowStrategy<V> strategyOf(
-      WindowDefinition rules, Aggregator<V, ?> aggregator) {
-    return switch (rules.kind()) {
-      case HOPPING, DAYS -> new FixedWindows<>(rules, aggregator);
-      case TRAILING -> new TrailingWindows<>(rules, aggregator);
-      case SESSION -> new SessionWindows<>(rules, aggregator);
+  private WindowStrategy<V> strategyOf(WindowDefinition definition, Aggregator<V, ?> aggregator) {
+    return switch (definition.kind()) {
+      case FIXED -> {
+        WindowGrid grid = requireNonNull(definition.grid());
+        yield grid.cumulative() && onlyClosed
+            ? new CumulativeWindows<>(grid, definition.graceMs(), aggregator)
+            : new FixedWindows<>(grid, definition.graceMs(), aggregator);
+      }
+      case TRAILING -> new TrailingWindows<>(definition, aggregator);
+      case SESSION -> new SessionWindows<>(definition, aggregator);
     };
   }
 

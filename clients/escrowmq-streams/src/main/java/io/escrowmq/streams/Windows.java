@@ -1,5 +1,6 @@
 package io.escrowmq.streams;
 
+import io.escrowmq.streams.WindowGrid.Length;
 import java.time.Duration;
 import java.time.ZoneId;
 
@@ -36,7 +37,16 @@ public sealed interface Windows permits WindowDefinition {
 
   /** Returns one window per calendar day in the time zone, regardless of the day's length. */
   static Windows days(ZoneId zone) {
-    return WindowDefinition.days(zone);
+    return of(WindowGrid.tumbling(Length.of(Duration.ofDays(1)), Length.ZERO, zone));
+  }
+
+  /**
+   * Returns the windows of a grid, such as calendar months or days with a cut-off time. With {@link
+   * Windowed#whenClosed}, a query omits an open cumulative window that has the same events as its
+   * open predecessor.
+   */
+  static Windows of(WindowGrid grid) {
+    return WindowDefinition.fixed(grid);
   }
 
   /**

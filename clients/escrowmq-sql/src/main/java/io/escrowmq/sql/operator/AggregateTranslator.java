@@ -118,7 +118,10 @@ final class AggregateTranslator implements OperatorTranslator {
                   + input.columns().get(group.get(end)).origin()
                   + "; grace "
                   + grace);
-      if (assignsWindows && spec.kind() != WindowSpec.Kind.SESSION && calls.isCommutative()) {
+      if (assignsWindows
+          && spec.kind() != WindowSpec.Kind.SESSION
+          && !spec.grid().cumulative()
+          && calls.isCommutative()) {
         context.markCommutative(store);
       }
       // If the rows already have window columns, those columns are part of the key. All rows of a

@@ -16,7 +16,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Recognizes an aggregate over TUMBLE, HOP or SESSION whose windows can be assigned after
+ * Recognizes an aggregate over a window function whose windows can be assigned after
  * repartitioning, by the aggregate itself. A row of a HOP is then repartitioned once instead of
  * once per window. This is possible if only projections and filters that do not read the window
  * columns lie between the window function and the aggregate.

@@ -79,6 +79,6 @@ public final class SampleBoundary {
       return window.containing(timeMs).stream().anyMatch(it -> it.getLong(0) <= omittedUntilMs);
     }
     int start = result.indexOf(RelationColumn.Role.WINDOW_START);
-    return start < 0 || row.getLong(start) - window.sizeMs() <= omittedUntilMs;
+    return start < 0 || row.getLong(start) - window.gapMs() <= omittedUntilMs;
   }
 }

@@ -6,6 +6,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.streams.Stream;
+import io.escrowmq.streams.WindowGrid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +14,8 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless the
- * following aggregate assigns the windows itself; see {@code DeferredWindowAssignment}.
+ * Translates window functions: each row is repeated for each of its windows, unless the following
+ * aggregate assigns the windows itself; see {@code DeferredWindowAssignment}.
  */
 final class WindowTranslator implements OperatorTranslator {
   @Override
@@ -31,6 +32,15 @@ final class WindowTranslator implements OperatorTranslator {
           .position()
           .refuse(
               "the bounds of a session are known only when it closes; in the same query, GROUP BY window_start, window_end and exactly the columns of PARTITION BY");
+    }
+    if (spec.grid().steps() > WindowGrid.MAX_OVERLAPPING && !assignment.isDeferred()) {
+      throw assignment
+          .call()
+          .position()
+          .refuse(
+              "each row would be repeated for more than "
+                  + WindowGrid.MAX_OVERLAPPING
+                  + " windows; GROUP BY window_start, window_end in the same query, or choose a longer step");
     }
     Relation input =
         context

@@ -10,7 +10,7 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 
 /**
- * The plan node of TUMBLE, HOP or SESSION. Its rows have the input's columns, followed by {@link
+ * The plan node of a window function. Its rows have the input's columns, followed by {@link
  * #COLUMNS}.
  */
 public final class WindowAssignment extends SingleRel {

@@ -5,6 +5,8 @@ import io.escrowmq.sql.script.IntervalLiterals;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
+import io.escrowmq.streams.WindowGrid;
+import io.escrowmq.streams.WindowGrid.Length;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -13,20 +15,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans one call of a window table function. Calcite's own TUMBLE, HOP and SESSION are not used,
  * because they lack {@code window_time} and Flink's form of SESSION.
  */
 final class WindowCallPlanner {
-  private static final int MAX_OVERLAPPING = 500;
 
   /**
    * One day in January and one in July, which give a time zone's offsets with and without daylight
@@ -61,7 +62,7 @@ final class WindowCallPlanner {
         || !(arguments.get(1) instanceof SqlCall descriptor)
         || !descriptor.getOperator().isName("DESCRIPTOR", false)
         || descriptor.operandCount() != 1) {
-      throw usage();
+      throw usage("wrong arguments for " + name);
     }
     PlannedQuery input = inputs.apply(table);
     if (!Collections.disjoint(input.names(), WindowAssignment.COLUMNS)) {
@@ -80,15 +81,22 @@ final class WindowCallPlanner {
   }
 
   private List<SqlNode> arguments() {
-    List<String> parameters =
+    List<String> all =
         switch (name) {
-          case "TUMBLE" -> List.of("DATA", "TIMECOL", "SIZE");
-          case "HOP" -> List.of("DATA", "TIMECOL", "SLIDE", "SIZE");
+          case "TUMBLE" -> List.of("DATA", "TIMECOL", "SIZE", "OFFSET");
+          case "HOP" -> List.of("DATA", "TIMECOL", "SLIDE", "SIZE", "OFFSET");
+          case "CUMULATE" -> List.of("DATA", "TIMECOL", "STEP", "SIZE", "OFFSET");
           case "SESSION" -> List.of("DATA", "TIMECOL", "GAP");
           default ->
               throw position.refuse(
-                  "the table function " + name + " is not supported; use TUMBLE, HOP or SESSION");
+                  "the table function "
+                      + name
+                      + " is not supported; use TUMBLE, HOP, CUMULATE or SESSION");
         };
+    List<String> parameters =
+        all.stream()
+            .filter(it -> !it.equals("OFFSET") || call.operandCount() == all.size())
+            .toList();
     Map<String, SqlNode> named = new HashMap<>();
     for (int i = 0; i < parameters.size() && call.operandCount() == parameters.size(); i++) {
       if (call.operand(i) instanceof SqlCall pair
@@ -99,49 +107,76 @@ final class WindowCallPlanner {
       }
     }
     return parameters.stream()
-        .map(it -> Optional.ofNullable(named.get(it)).orElseThrow(this::usage))
+        .map(it ->
+            Optional.ofNullable(named.get(it))
+                .orElseThrow(() -> usage("wrong arguments for " + name)))
         .toList();
   }
 
-  private InvalidScriptException usage() {
+  private InvalidScriptException usage(String reason) {
     return position.refuse(
-        "wrong arguments for "
-            + name
+        reason
             + "; write "
             + switch (name) {
-              case "HOP" -> "HOP(TABLE t, DESCRIPTOR(ts), slide, size)";
+              case "HOP" -> "HOP(TABLE t, DESCRIPTOR(ts), slide, size [, offset])";
+              case "CUMULATE" -> "CUMULATE(TABLE t, DESCRIPTOR(ts), step, size [, offset])";
               case "SESSION" -> "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(ts), gap)";
-              default -> "TUMBLE(TABLE t, DESCRIPTOR(ts), size)";
+              default -> "TUMBLE(TABLE t, DESCRIPTOR(ts), size [, offset])";
             });
   }
 
   private WindowSpec spec(List<SqlNode> arguments) {
     WindowSpec.Kind kind = WindowSpec.Kind.valueOf(name);
-    long slideMs = IntervalLiterals.millis(arguments.get(2), 1);
-    long sizeMs = IntervalLiterals.millis(arguments.get(arguments.size() - 1), 1);
-    if (slideMs > sizeMs || sizeMs > MAX_OVERLAPPING * slideMs) {
-      throw position.refuse(
-          "HOP takes the slide and then the size, which must be 1 to "
-              + MAX_OVERLAPPING
-              + " times the slide");
+    if (kind == WindowSpec.Kind.SESSION) {
+      Length gap = new Length(0, IntervalLiterals.millis(arguments.get(2), 1));
+      return new WindowSpec(kind, new WindowGrid(gap, gap, Length.ZERO, false, null), false);
     }
-    if (kind != WindowSpec.Kind.SESSION) {
-      ZoneId zone =
-          slideMs % Timestamps.DAY_MS == 0
-              ? settings.requireZone(position, "a window of days")
-              : Objects.requireNonNullElse(settings.zone(), ZoneOffset.UTC);
-      if (slideMs == Timestamps.DAY_MS && sizeMs == slideMs) {
-        return new WindowSpec(WindowSpec.Kind.DAYS, sizeMs, slideMs, zone, false);
-      }
-      if (WINTER_AND_SUMMER.stream()
-          .anyMatch(
-              it -> zone.getRules().getOffset(it).getTotalSeconds() * 1_000L % slideMs != 0)) {
-        throw position.refuse(
-            "these windows are aligned to UTC, and would not begin at the same clock times in "
-                + zone
-                + "; use a TUMBLE of one day, a length that divides the zone's offset, or the zone 'UTC'");
-      }
+    int sizeIndex = kind == WindowSpec.Kind.TUMBLE ? 2 : 3;
+    boolean cumulative = kind == WindowSpec.Kind.CUMULATE;
+    try {
+      Length step = IntervalLiterals.length(arguments.get(2));
+      Length size = IntervalLiterals.length(arguments.get(sizeIndex));
+      Length offset =
+          arguments.size() > sizeIndex + 1
+              ? IntervalLiterals.length(arguments.get(sizeIndex + 1))
+              : Length.ZERO;
+      WindowGrid inUtc = new WindowGrid(size, step, offset, cumulative, null);
+      WindowGrid grid = new WindowGrid(size, step, offset, cumulative, zoneOf(inUtc));
+      boolean isTumbling = grid.zone() != null && !cumulative && size.equals(step);
+      return new WindowSpec(isTumbling ? WindowSpec.Kind.TUMBLE : kind, grid, false);
+    } catch (IllegalArgumentException e) {
+      throw usage(String.valueOf(e.getMessage()));
     }
-    return new WindowSpec(kind, sizeMs, slideMs, ZoneOffset.UTC, false);
+  }
+
+  /**
+   * Returns the zone whose clock the windows follow. Windows that start at the same clock times in
+   * winter and summer even with a constant length, such as hours, get a fixed offset, or null for
+   * UTC.
+   */
+  private @Nullable ZoneId zoneOf(WindowGrid grid) {
+    Length period = grid.cumulative() ? grid.size() : grid.step();
+    if (period.months() > 0) {
+      return settings.requireZone(position, "a window of months");
+    }
+    long periodMs = period.millis();
+    ZoneId zone =
+        periodMs % Timestamps.DAY_MS == 0
+            ? settings.requireZone(position, "a window of days")
+            : settings.zone();
+    if (zone == null || (periodMs == Timestamps.DAY_MS && period.equals(grid.size()))) {
+      return zone;
+    }
+    List<ZoneOffset> offsets =
+        WINTER_AND_SUMMER.stream().map(zone.getRules()::getOffset).distinct().toList();
+    List<Long> shiftsMs =
+        offsets.stream()
+            .map(it -> Math.floorMod(it.getTotalSeconds() * 1_000L, periodMs))
+            .distinct()
+            .toList();
+    if (shiftsMs.equals(List.of(0L))) {
+      return null;
+    }
+    return shiftsMs.size() < offsets.size() ? offsets.get(0) : zone;
   }
 }

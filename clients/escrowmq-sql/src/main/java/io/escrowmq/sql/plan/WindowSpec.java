@@ -1,44 +1,39 @@
 package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.streams.Window;
+import io.escrowmq.streams.WindowGrid;
 import io.escrowmq.streams.Windows;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The windows that the columns {@code window_start} and {@code window_end} of a relation describe.
  *
- * @param sizeMs the length of a window, or the gap of sessions
+ * @param grid the bounds of the windows; for sessions, only the size is used, as the gap
  * @param closed whether the rows are results of closed windows, so that all rows of a window have
  *     the same event time
  */
-public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, boolean closed) {
-  /**
-   * The kinds of windows. DAYS is a TUMBLE of one day, whose windows are the calendar days in the
-   * time zone.
-   */
+public record WindowSpec(Kind kind, WindowGrid grid, boolean closed) {
+  /** The window functions. */
   public enum Kind {
     TUMBLE,
     HOP,
-    SESSION,
-    DAYS
+    CUMULATE,
+    SESSION
+  }
+
+  /** Returns the gap of sessions, or 0 for other windows. */
+  public long gapMs() {
+    return kind == Kind.SESSION ? grid.size().millis() : 0;
   }
 
   public WindowSpec asClosed() {
-    return new WindowSpec(kind, sizeMs, slideMs, zone, true);
+    return new WindowSpec(kind, grid, true);
   }
 
   public Windows windows() {
-    return switch (kind) {
-      case TUMBLE, HOP -> Windows.hopping(Duration.ofMillis(sizeMs), Duration.ofMillis(slideMs));
-      case SESSION -> Windows.session(Duration.ofMillis(sizeMs));
-      case DAYS -> Windows.days(zone);
-    };
+    return kind == Kind.SESSION ? Windows.session(Duration.ofMillis(gapMs())) : Windows.of(grid);
   }
 
   /**
@@ -46,20 +41,7 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
    * contains a time. Must not be called for sessions.
    */
   public List<Row> containing(long timeMs) {
-    if (kind == Kind.DAYS) {
-      LocalDate day = Timestamps.inZone(timeMs, zone).toLocalDate();
-      return List.of(
-          columns(
-              day.atStartOfDay(zone).toInstant().toEpochMilli(),
-              day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli()));
-    }
-    List<Row> windows = new ArrayList<>();
-    for (long start = (Math.floorDiv(timeMs - sizeMs, slideMs) + 1) * slideMs;
-        start <= timeMs;
-        start += slideMs) {
-      windows.add(columns(start, start + sizeMs));
-    }
-    return windows;
+    return grid.containing(timeMs).stream().map(it -> columns(it.startMs(), it.endMs())).toList();
   }
 
   /**
@@ -67,9 +49,7 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
    * streams library. The library ends a session at its last event, whereas SQL adds the gap.
    */
   public Row columns(Window<?> window) {
-    return columns(
-        window.start().toEpochMilli(),
-        window.end().toEpochMilli() + (kind == Kind.SESSION ? sizeMs : 0));
+    return columns(window.start().toEpochMilli(), window.end().toEpochMilli() + gapMs());
   }
 
   private static Row columns(long startMs, long endMs) {
@@ -81,10 +61,9 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
    * not change.
    */
   public String signature() {
-    return switch (kind) {
-      case TUMBLE, SESSION -> kind + " " + Duration.ofMillis(sizeMs);
-      case HOP -> "HOP " + Duration.ofMillis(sizeMs) + " every " + Duration.ofMillis(slideMs);
-      case DAYS -> "days in " + zone;
-    };
+    if (grid.zone() != null || grid.cumulative() || !grid.offset().equals(WindowGrid.Length.ZERO)) {
+      return grid.toString();
+    }
+    return kind + " " + grid.size() + (kind == Kind.HOP ? " every " + grid.step() : "");
   }
 }
