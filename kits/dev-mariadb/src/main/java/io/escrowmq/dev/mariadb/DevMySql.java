@@ -30,6 +30,16 @@ public final class DevMySql implements AutoCloseable {
     options.addAll(more);
   }
 
+  /** Returns whether {@code MQ_MYSQLD} or the PATH names a MySQL server. */
+  public static boolean isInstalled() {
+    try {
+      ServerBinaries _ = ServerBinaries.mySql();
+      return true;
+    } catch (IllegalStateException missing) {
+      return false;
+    }
+  }
+
   /**
    * Starts a server, which takes several seconds.
    *

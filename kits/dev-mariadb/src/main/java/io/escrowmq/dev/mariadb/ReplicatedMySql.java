@@ -9,6 +9,8 @@ import java.util.List;
  */
 public final class ReplicatedMySql implements AutoCloseable {
 
+  private static final String CREDENTIALS = "user=mq&password=secret";
+
   private final boolean mariaDb;
   private final List<DatabaseProcess> servers;
   private DatabaseProcess primary;
@@ -21,7 +23,7 @@ public final class ReplicatedMySql implements AutoCloseable {
     servers = List.of(primary, replica);
     makeReadOnly(replica);
     follow();
-    execute("create user mq identified by 'mq&password'");
+    execute("create user mq identified by 'secret'");
     execute("grant " + DevMySql.PRIVILEGES + " on *.* to mq");
     catchUp();
   }
@@ -48,8 +50,8 @@ public final class ReplicatedMySql implements AutoCloseable {
   }
 
   /**
-   * Returns a URL with both servers, for the user of {@link DevMySql#CREDENTIALS}. The replica may
-   * come first. The database is created if it does not exist.
+   * Returns a URL with both servers, for a user with the manual's privileges. The replica may come
+   * first. The database is created if it does not exist.
    *
    * @param database lower-case letters, digits and underscores
    */
@@ -61,13 +63,13 @@ public final class ReplicatedMySql implements AutoCloseable {
             servers.getFirst().port(),
             servers.getLast().port(),
             database,
-            DevMySql.CREDENTIALS);
+            CREDENTIALS);
   }
 
   /** Returns the URL of an existing database on the current primary, for MariaDB Connector/J. */
   public String primaryUrl(String database) {
     return "jdbc:mariadb://127.0.0.1:%s/%s?%s&allowPublicKeyRetrieval=true"
-        .formatted(primary.port(), database, DevMySql.CREDENTIALS);
+        .formatted(primary.port(), database, CREDENTIALS);
   }
 
   /** Like {@link #primaryUrl}, for the administrator, who can write to a read-only MariaDB. */
