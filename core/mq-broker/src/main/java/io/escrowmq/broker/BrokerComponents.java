@@ -131,7 +131,7 @@ final class BrokerComponents {
             core.retentionClock());
     pullService = createPullService(readContext);
     core.offsets().setListener(pullService.changes());
-    membershipService = createMembershipService(readContext);
+    membershipService = new MembershipService(core.registry(), core.topicManager(), readContext.filters(), readContext.startOffsets());
     offsetService = createOffsetService(readContext);
     rates = new CounterRates(core.counters(), time);
     LinkEngine links = links(readContext, sending, random);
@@ -147,11 +147,6 @@ final class BrokerComponents {
         .changes()
         .setReports(operations.groups().progress(), core.unread(), core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
-  }
-
-  private MembershipService createMembershipService(ReadContext readContext) {
-    return new MembershipService(
-        core.registry(), core.topicManager(), readContext.filters(), readContext.startOffsets());
   }
 
   private BrokerOffsetService createOffsetService(ReadContext readContext) {
@@ -379,8 +374,9 @@ final class BrokerComponents {
     core.coordinator().recordSpansWith(runtime.spans());
     engines.sagas().start();
     BrokerSettings settings = core.settings();
-    periodicTaskRunner.every(
-        settings.timings().memberScan().toMillis(), "expiring inactive clients", this::expire);
+    long scanMs = settings.timings().memberScan().toMillis();
+    periodicTaskRunner.every(scanMs, "expiring inactive clients", this::expire);
+    periodicTaskRunner.every(scanMs, "moving resent dead letters", pullService::moveResentMessages);
     periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),

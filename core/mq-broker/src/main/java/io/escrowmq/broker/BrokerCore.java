@@ -230,7 +230,7 @@ record BrokerCore(
             retentionClock,
             readers,
             settings.retention().store(),
-            unread.sizes()),
+            unread.sizes()), unread.splitKeys(),
         runtime.time());
   }
 

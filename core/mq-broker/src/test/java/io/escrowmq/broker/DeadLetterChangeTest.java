@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.broker.runtime.StoreWrites;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -209,11 +211,67 @@ final class DeadLetterChangeTest {
     TableRow row = TableScan.all(fixture.storage.tables(), "dead-letter-history").getFirst();
     assertThat(row.key().asUtf8())
         .isEqualTo("orders@" + deadMs / 86_400_000 + "@232152580a5b38667593ff2077f087ae");
-    assertThat(HexFormat.of().formatHex(row.value().toArray())).isEqualTo("01%016x0200", deadMs);
+    assertThat(HexFormat.of().formatHex(row.value().toArray())).isEqualTo("01%016x0200000267", deadMs);
+
+    Bytes withoutOptionalFields = Bytes.wrap(HexFormat.of().parseHex("01%016x0200".formatted(deadMs)));
+    StoreWrites.atomic(fixture.storage, new Mutation.Put("dead-letter-history", row.key(), withoutOptionalFields));
+    assertThat(stateOfFirst()).isEqualTo(MessageDesk.State.DEAD);
 
     fixture.broker.topics().delete("orders");
     fixture.pass(Duration.ofHours(1));
     assertThat(TableScan.all(fixture.storage.tables(), "dead-letter-history")).isEmpty();
+  }
+
+  @Test
+  void anExpiredLettersMessageStaysDeadLetteredUnlessTheLetterWasResent() {
+    fixture.broker.topics().createOrUpdate(new TopicConfig("orders", 4, 4, 6, 0, false, Map.of("reserve.time", "9000")));
+    fail("expires", "resent");
+    change(RESEND, 1);
+    member.ackAll(member.pop(9, 1_000));
+    for (int day = 0; day < 30; day++) {
+      fixture.time.advance(Duration.ofDays(1));
+      fixture.storage.maintenance().retain();
+    }
+
+    assertThat(fixture.broker.offsets().bounds(LETTERS).size()).isZero();
+    assertThat(fixture.broker.offsets().look(new QueueId("orders", 0), 0, 9))
+        .map(it -> fixture.broker.operations().messageAdmin().courses(it).getFirst().state())
+        .containsExactly(MessageDesk.State.DEAD, MessageDesk.State.CONSUMED);
+  }
+
+  @Test
+  void aRecreatedGroupInheritsNoRemovedLetters() {
+    fail("a");
+    change(new Purge(), 0);
+    fixture.broker.operations().groups().delete("g", true);
+    member.ackAll(member.pop(9, 1_000));
+
+    assertThat(stateOfFirst()).isEqualTo(MessageDesk.State.CONSUMED);
+  }
+
+  @Test
+  void unacknowledgedResentLettersFollowAGroupThatChangesToPulling() {
+    fail("leased", "acknowledged", "waiting");
+    change(RESEND, 0, 1, 2);
+    member.ackAll(member.pop(2, 1_000).subList(1, 2));
+    pullAndWait("%RETRY%g");
+    assertThat(fixture.bodies("%RETRY%g", 0)).isEmpty();
+
+    pullAndWait("orders", "%RETRY%g");
+    assertThat(member.pop(9, 1_000)).isEmpty();
+    fixture.restart();
+    pullAndWait("orders", "%RETRY%g");
+
+    assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("leased", "waiting");
+    assertThat(stateOfFirst()).isEqualTo(MessageDesk.State.RETRYING);
+    assertThat(member.pop(9, 1_000)).isEmpty();
+  }
+
+  private void pullAndWait(String... topics) {
+    for (String topic : topics) {
+      BrokerFixture.get(fixture.pull(BrokerFixture.pull(new FakeConnection("c"), new QueueId(topic, 0), 0, 0, "*", "g"))).close();
+    }
+    fixture.pass(Duration.ofSeconds(30));
   }
 
   @Test

@@ -41,6 +41,26 @@ final class TopicBlocksTest {
   }
 
   @Test
+  void aKeyInTwoQueuesIsReportedButAProducersOwnHashFunctionIsNot() {
+    TopicConfig topic = new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
+    RetentionReport report = fixture.broker.operations().retention();
+    fixture.broker.topics().createOrUpdate(topic);
+    fixture.send(Requests.to("t").queue(0).property("KEYS", "a").body("old"));
+    fixture.send(Requests.to("t").queue(1).property("KEYS", "b").body("other"));
+    fixture.pass(Duration.ofMinutes(75));
+    assertThat(report.topicsWithSplitKeys()).isEmpty();
+
+    fixture.send(Requests.to("t").queue(-1).property("KEYS", "a").body("new"));
+    fixture.pass(Duration.ofMinutes(75));
+    assertThat(report.topicsWithSplitKeys()).containsExactly("t");
+
+    fixture.broker.topics().delete("t");
+    fixture.broker.topics().createOrUpdate(topic);
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(report.topicsWithSplitKeys()).isEmpty();
+  }
+
+  @Test
   void aLeaseOfACompactedMessageNeitherCountsNorHidesOtherRedeliveries() {
     configure(COMPACTED);
     List.of("old", "new").forEach(value -> send("a", value));

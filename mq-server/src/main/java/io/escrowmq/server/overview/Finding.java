@@ -173,6 +173,8 @@ public record Finding(
     UNREAD_DELETED(Severity.ACT),
     /** Retention will soon delete messages that a group has not read. */
     UNREAD_EXPIRING(Severity.ACT),
+    /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
+    COMPACTION_KEYS_SPLIT(Severity.ACT),
     /**
      * The wall clock jumped ahead. Retention does not count the skipped time, so messages are kept
      * longer by that amount.

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.blocks;
 
+import java.util.stream.Stream;
+import java.util.function.Predicate;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -146,6 +148,19 @@ public final class BlockStorage extends DelegatingStorage {
       next = block.isEmpty() ? null : inBlocks.higher(block.getLast().queueOffset());
     }
     inBlocks.retainAll(stored);
+  }
+
+  /** Returns the messages of a queue's selected blocks, which are read on demand. */
+  public Stream<Message> messagesOfBlocks(QueueId id, Predicate<BlockHeader> selected) {
+    BlockQueue queue = registry.find(id);
+    if (queue == null) {
+      return Stream.empty();
+    }
+    long start = queue.startOffset();
+    return Stream.iterate(reader.headersFrom(queue, start), page -> !page.isEmpty(), page -> reader.headersFrom(queue, page.getLast().lastOffset() + 1))
+        .flatMap(List::stream)
+        .filter(selected)
+        .flatMap(it -> reader.messagesFrom(queue, Math.max(start, it.firstOffset())).stream());
   }
 
   private long countInBlocks(BlockQueue queue, long from) {

@@ -463,4 +463,9 @@ public final class PullService implements ConsumeServices {
     DeliverySpans.record(
         readContext.runtime(), pull.request.consumerGroup(), records, pull.nextOffset);
   }
+
+  /** Runs a pass of {@link ResentMessageMover}. Blocks. */
+  public void moveResentMessages() {
+    new ResentMessageMover(readContext, registry.consumers().modes()).run();
+  }
 }

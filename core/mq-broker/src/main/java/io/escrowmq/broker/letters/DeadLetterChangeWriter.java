@@ -180,7 +180,7 @@ final class DeadLetterChangeWriter {
 
   private Optional<Mutation> historyRow(Message deadLetter) {
     return switch (change.operation()) {
-      case ResendToGroup _ -> Optional.empty();
+      case ResendToGroup _ -> RemovalHistory.delete(readContext.checks().topics(), deadLetter);
       case Move(String topic) ->
           RemovalHistory.put(readContext.checks().topics(), deadLetter, topic);
       case Purge _ -> RemovalHistory.put(readContext.checks().topics(), deadLetter, "");

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Remembers a moved or purged dead letter for as long as its original message can exist, so that
+ * Remembers a moved, purged or expired dead letter for as long as its original message can exist, so that
  * the message does not appear as consumed. The rows are grouped by topic and day; see {@code
  * docs/formats/broker-tables.md}. Stateless; blocks.
  */
@@ -52,6 +52,9 @@ final class RemovalHistory {
     }
   }
 
+  /** The value of a row. The group is empty if the row does not name it. */
+  private record Removal(Step step, String group) {}
+
   private RemovalHistory() {}
 
   /**
@@ -60,17 +63,41 @@ final class RemovalHistory {
    * @param target the topic to which the dead letter is moved; empty for a purge
    */
   static Optional<Mutation> put(TopicManager topics, Message deadLetter, String target) {
+    return put(topics, deadLetter, target, false);
+  }
+
+  private static Optional<Mutation> put(TopicManager topics, Message deadLetter, String target, boolean expired) {
     String group = TopicNames.groupOf(deadLetter.topic());
     ByteWriter value =
         new ByteWriter()
             .int8(VERSION)
             .int64(deadLetter.storeTimeMs())
             .number(deadLetter.reconsumeTimes())
-            .text(target);
+            .text(target).bool(expired).text(group);
+    return keyOf(topics, deadLetter).map(key -> new Mutation.Put(TABLE, key, Bytes.wrap(value.toArray())));
+  }
+
+  static Optional<Mutation> putExpired(TopicManager topics, Message deadLetter) {
+    return put(topics, deadLetter, "", true);
+  }
+
+  /** Deletes the row of a dead letter that is resent between the plan and the end of its expiry. */
+  static Optional<Mutation> delete(TopicManager topics, Message deadLetter) {
+    return keyOf(topics, deadLetter).map(key -> new Mutation.Delete(TABLE, key));
+  }
+
+  /** Deletes a group's rows. Scans the table. */
+  static void deleteGroup(Storage storage, String group) {
+    StoreWrites.deleteRows(storage, TABLE,
+        TableScan.rows(storage.tables(), TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
+            .filter(row -> decode(row).group().equals(group)));
+  }
+
+  private static Optional<Bytes> keyOf(TopicManager topics, Message deadLetter) {
+    String group = TopicNames.groupOf(deadLetter.topic());
     return MessageOrigin.of(deadLetter)
         .filter(topic -> topics.find(topic) != null && deadLetter.uniqueKey().isPresent())
-        .map(topic -> new TopicDay(topic, deadLetter.storeTimeMs() / DAY_MS).key(group, deadLetter))
-        .map(key -> new Mutation.Put(TABLE, key, Bytes.wrap(value.toArray())));
+        .map(topic -> new TopicDay(topic, deadLetter.storeTimeMs() / DAY_MS).key(group, deadLetter));
   }
 
   /** Returns the step at which the message became a dead letter that has since been removed. */
@@ -78,24 +105,20 @@ final class RemovalHistory {
     String topic = MessageOrigin.of(message).orElse(message.topic());
     return days(tables, topic + "@")
         .flatMap(day -> tables.get(TABLE, day.key(group, message)).stream())
-        .map(RemovalHistory::decode)
+        .map(row -> decode(row).step())
         .filter(step -> step.atMs() >= message.storeTimeMs())
         .findFirst();
   }
 
-  private static Step decode(TableRow row) {
+  private static Removal decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("a removed dead letter", row.value().toArray());
     int _ = in.rowVersion(VERSION);
     long atMs = in.int64();
     int attempts = (int) in.number();
     String target = in.text();
-    return new Step(
-        Event.DEAD,
-        atMs,
-        attempts,
-        target.isEmpty()
-            ? "the dead letter was later purged"
-            : "the dead letter was later moved to " + target);
+    String removal = target.isEmpty() ? "was later purged" : "was later moved to " + target;
+    boolean expired = in.hasMore() && in.bool();
+    return new Removal(new Step(Event.DEAD, atMs, attempts, "the dead letter " + (expired ? "has expired" : removal)), in.hasMore() ? in.text() : "");
   }
 
   /** Deletes the rows of the days from which their topic has no message left. */

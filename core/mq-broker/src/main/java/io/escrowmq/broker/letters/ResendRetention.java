@@ -1,5 +1,13 @@
 package io.escrowmq.broker.letters;
 
+import org.slf4j.Logger;
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.protocol.BrokerException;
+import org.slf4j.LoggerFactory;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
@@ -13,9 +21,10 @@ import io.escrowmq.spi.storage.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Deletes the resend and removal records of dead letters that no longer exist. Blocks. */
+/** Maintains the resend and removal records of dead letters that expire or no longer exist. Blocks. */
 public record ResendRetention(Storage storage, TopicManager topics) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ResendRetention.class);
   private static final int PAGE_SIZE = 1_000;
 
   /**
@@ -59,5 +68,35 @@ public record ResendRetention(Storage storage, TopicManager topics) {
         table,
         TableScan.rows(storage.tables(), table, prefix, Optional.empty(), PAGE_SIZE)
             .takeWhile(row -> ResendRows.offsetOf(row.key()) < before));
+  }
+
+  /** Deletes the history of a deleted group, which a new group of that name must not inherit. */
+  public void onGroupDeleted(String group) {
+    RemovalHistory.deleteGroup(storage, group);
+  }
+
+  /**
+   * Adds the unhandled dead letters below an offset to the histories of their original messages.
+   * Does nothing if the queue is not a dead-letter queue.
+   */
+  public void beforeExpiry(QueueId queue, long endOffset) {
+    if (!TopicNames.isDeadLetter(queue.topic())) {
+      return;
+    }
+    try {
+      List<Message> page = QueueMessages.page(storage.log(), queue, 0, endOffset);
+      while (!page.isEmpty()) {
+        QueueBounds range = new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
+        Set<Long> handled = ResendRows.handled(storage.tables(), queue, range).boxed().collect(Collectors.toSet());
+        StoreWrites.inChunks(storage, page.stream()
+                .filter(it -> !handled.contains(it.queueOffset()))
+                .flatMap(it -> RemovalHistory.putExpired(topics, it).stream())
+                .toList());
+        page = QueueMessages.page(storage.log(), queue, range.max(), endOffset);
+      }
+    } catch (StorageException | BrokerException e) {
+      // Retention must go on, because only a deletion can make a full store writable again.
+      LOG.warn("the expiring dead letters of {} will be missing from their messages' histories: {}", queue, e.getMessage());
+    }
   }
 }

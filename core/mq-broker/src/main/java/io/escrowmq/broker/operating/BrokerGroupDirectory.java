@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
@@ -107,6 +108,7 @@ public record BrokerGroupDirectory(
           .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(consumerGroup))
           .forEach(topics::delete);
       topics.delete(TopicNames.deadLetterOf(consumerGroup));
+      BrokerExceptions.run(() -> new ResendRetention(readContext.storage(), topics).onGroupDeleted(consumerGroup));
       readContext.redelivery().sendBacks().forget(consumerGroup);
     }
     if (withOffsets) {

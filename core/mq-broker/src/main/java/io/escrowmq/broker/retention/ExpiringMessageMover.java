@@ -110,6 +110,8 @@ record ExpiringMessageMover(
 
   @Override
   public void beforeDeletion(Map<QueueId, Long> deletedBelow) {
-    consumers.beforeDeletion(deletedBelow);
+    Map<QueueId, Long> lost = new HashMap<>(deletedBelow);
+    lost.keySet().removeIf(queue -> outlivesStore.test(queue.topic()));
+    consumers.beforeDeletion(lost);
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.compaction.QueueCompactor;
@@ -44,6 +45,7 @@ public final class TopicCleaner {
 
   private final BlockStorage storage;
   private final TopicRetention retention;
+  private final SplitKeyDetector splitKeys;
   private final TimeSource time;
   private final QueueCompactor compactor;
 
@@ -55,7 +57,8 @@ public final class TopicCleaner {
   private final LongAdder removedMessages = new LongAdder();
   private volatile boolean closed;
 
-  public TopicCleaner(BlockStorage storage, TopicRetention retention, TimeSource time) {
+  public TopicCleaner(BlockStorage storage, TopicRetention retention, SplitKeyDetector splitKeys, TimeSource time) {
+this.splitKeys = splitKeys;
     this.storage = storage;
     this.retention = retention;
     this.time = time;
@@ -87,6 +90,8 @@ public final class TopicCleaner {
       compactQueues(queues);
     }
     retention.run(queues, this::runIsolated);
+    splitKeys.removeObsolete();
+    queues.keySet().forEach(it -> runIsolated("inspecting the keys of topic " + it, () -> splitKeys.inspect(it)));
     runIsolated("releasing archived blocks", this::releaseArchivedBlocks);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
     failedInLastPass = Set.copyOf(failedInPass);

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
@@ -72,6 +73,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   private final BrokerCounters counters;
   private final TimeSource time;
   private final TopicSizes sizes;
+  private final SplitKeyDetector splitKeys;
   private volatile @Nullable EndangeredReport lastReport;
 
   private record EndangeredReport(List<Unread> messages, long atNanos) {}
@@ -97,10 +99,20 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     this.counters = counters;
     this.time = time;
     this.sizes = sizes;
+this.splitKeys = new SplitKeyDetector(storage, topics, time);
   }
 
   public TopicSizes sizes() {
     return sizes;
+  }
+
+  public SplitKeyDetector splitKeys() {
+    return splitKeys;
+  }
+
+  @Override
+  public List<String> topicsWithSplitKeys() {
+    return splitKeys.topics();
   }
 
   @Override
@@ -145,6 +157,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   @Override
   public synchronized void beforeDeletion(Map<QueueId, Long> deletedBelow) {
+deletedBelow.forEach(new ResendRetention(storage, topics)::beforeExpiry);
     try {
       TopicReaders readers = readersOf(deletedBelow.keySet());
       List<Mutation> rows = new ArrayList<>();

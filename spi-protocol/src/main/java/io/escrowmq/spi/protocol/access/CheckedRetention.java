@@ -64,4 +64,8 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
     permissionChecker.requireCluster(PermissionChecker.LIST);
     return report.diskSpace();
   }
+
+@Override public List<String> topicsWithSplitKeys() {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return report.topicsWithSplitKeys();}
 }

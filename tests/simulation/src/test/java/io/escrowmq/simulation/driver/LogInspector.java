@@ -112,7 +112,7 @@ public final class LogInspector {
       broker.record("dead-lettered", group.spec().name() + " " + letter);
       group.onDeadLetter(letter.sent(), letter.offset(), letter.storeMs());
     }
-    group.reconcileDeadLetters(bounds.min(), broker.nowMs());
+    group.reconcileDeadLetters(bounds.min(), broker.nowMs(), !broker.node().isBucketReachable());
   }
 
   private void checkLossIsReported(GroupModel group) {

@@ -32,6 +32,9 @@ public final class GroupModel {
   /** The deliveries of deleted messages, whose leases still block an ordered queue. */
   private final List<PendingDelivery> deletedInFlight = new ArrayList<>();
 
+  /** The messages whose dead letters were moved, purged or expired without a resend. */
+  private final Set<Integer> abandoned = new HashSet<>();
+
   private int maxRetries = DEFAULT_MAX_RETRIES;
   private boolean started;
 
@@ -50,6 +53,7 @@ public final class GroupModel {
     copy.unsynced.addAll(unsynced);
     copy.ambiguous.addAll(ambiguous);
     copy.deletedInFlight.addAll(deletedInFlight);
+    copy.abandoned.addAll(abandoned);
     copy.maxRetries = maxRetries;
     copy.started = started;
 
@@ -117,6 +121,7 @@ public final class GroupModel {
   public void reset(int queue, long offset) {
     pending.removeIf(it -> !it.retry() && it.message().queue() == queue);
     pending.stream().filter(PendingDelivery::retry).forEach(it -> ambiguous.add(it.message().id()));
+    ambiguous.addAll(abandoned);
     deadLetters.all().forEach(it -> ambiguous.add(it.original().id()));
     topic.stored().stream()
         .filter(it -> it.queue() == queue && it.offset() >= offset)
@@ -257,7 +262,7 @@ public final class GroupModel {
 
   /** Records that an operator has moved or purged a dead letter. */
   public void remove(DeadLetter letter) {
-    ambiguous.add(letter.original().id());
+    (letter.resent() ? ambiguous : abandoned).add(letter.original().id());
     deadLetters.remove(letter);
   }
 
@@ -297,10 +302,10 @@ public final class GroupModel {
   }
 
   /** Checks the start of the dead-letter queue, after all calls of {@link #onDeadLetter}. */
-  public void reconcileDeadLetters(long minOffset, long nowMs) {
+  public void reconcileDeadLetters(long minOffset, long nowMs, boolean outage) {
     deadLetters
         .reconcile(minOffset, nowMs - retryRetention.toMillis())
-        .forEach(it -> ambiguous.add(it.original().id()));
+        .forEach(it -> (it.resent() || outage ? ambiguous : abandoned).add(it.original().id()));
   }
 
   /** Returns the deliveries that a consumer must get if it polls until no message comes. */
@@ -348,7 +353,7 @@ public final class GroupModel {
         || delivery.filter(it -> !it.isRequired(nowMs)).isPresent()) {
       return EnumSet.allOf(State.class);
     }
-    boolean dead =
+    boolean dead = abandoned.contains(message.id()) ||
         deadLetters.all().stream().anyMatch(it -> it.original().equals(message) && !it.resent());
     return delivery
         .map(GroupModel::statesOf)

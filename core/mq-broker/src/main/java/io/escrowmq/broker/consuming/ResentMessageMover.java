@@ -1,0 +1,69 @@
+package io.escrowmq.broker.consuming;
+
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.members.ConsumeModeTracker;
+import java.util.List;
+import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.storage.Message;
+
+/**
+ * Moves the resent dead letters of a group that has changed from POP to pulling into the retry topic
+ * that the group pulls. A copy and the offset after its original are written together. Blocks; one
+ * thread runs the passes.
+ */
+final class ResentMessageMover {
+  private final ReadContext readContext;
+  private final ConsumeModeTracker modes;
+
+  ResentMessageMover(ReadContext readContext, ConsumeModeTracker modes) {
+    this.readContext = readContext;
+    this.modes = modes;
+  }
+
+  void run() {
+    readContext.checks().topics().list().stream()
+        .map(TopicConfig::name)
+        .filter(TopicNames::isPopRetry)
+        .filter(it -> pullsWithRetries(TopicNames.groupOf(it), TopicNames.poppedTopicOf(it)))
+        .forEach(it -> move(TopicNames.groupOf(it), new QueueId(it, 0)));
+  }
+
+  private boolean pullsWithRetries(String group, String topic) {
+    return modes.activeTopics(group).containsAll(List.of(topic, TopicNames.retryOf(group)))
+        && !modes.lastPopped(group, topic)
+        && !modes.mixedTopics(group).contains(topic);
+  }
+
+  private void move(String group, QueueId source) {
+    QueueId target = new QueueId(TopicNames.retryOf(group), 0);
+    for (List<Message> page = nextPage(group, source); !page.isEmpty(); page = nextPage(group, source)) {
+      WriteBatch.Builder batch = WriteBatch.builder();
+      page.stream()
+          .filter(it -> isUnacknowledged(group, it))
+          .forEach(it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
+      long next = page.getLast().queueOffset() + 1;
+      StoreWrites.atomic(readContext.storage(), batch.add(OffsetTable.putOf(group, source, next)).build());
+      // The commit also drops the leases of the moved messages.
+      readContext.offsets().commit(group, source, next);
+    }
+  }
+
+  private List<Message> nextPage(String group, QueueId queue) {
+    long offset = readContext.offsets().find(group, queue).orElse(0);
+    return QueueMessages.page(readContext.log(), queue, offset, readContext.log().bounds(queue).max());
+  }
+
+  private boolean isUnacknowledged(String group, Message message) {
+    return PopDeliveryStatus.of(readContext, group, message.queueId(), message.queueOffset())
+        .map(PopDeliveryStatus::inFlight)
+        .orElse(true);
+  }
+}
