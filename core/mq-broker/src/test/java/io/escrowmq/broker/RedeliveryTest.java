@@ -1,5 +1,10 @@
 package io.escrowmq.broker;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.nio.ByteBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.messages.OffsetIds;
@@ -337,6 +342,29 @@ final class RedeliveryTest {
             BrokerFixture.codeOf(
                 () -> fixture.send(Requests.to("%RETRY%stranger").reconsumed(1, 3))))
         .isEqualTo(ErrorCode.GROUP_NOT_FOUND);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "official concurrent, CLIENT_INNER_PRODUCER, 1, 1, 3, 0",
+    "official concurrent or orderly 5.x, CLIENT_INNER_PRODUCER, 2, 1, 4, 1",
+    "official orderly 4.x, CLIENT_INNER_PRODUCER, 1, 1, 4, 1",
+    "light with a limit of attempts, g, 1, 1, 3, 1",
+    "light under the limit of the group, g, 16, , 3, 0",
+    "light under the limit of the group, g, 17, , 3, 1"
+  })
+  void aConsumersOwnRetryGetsAsManyAttemptsAsASendBack(
+      String client, String producer, int count, Integer limit, String level, int deadLetters) {
+    fixture.send(
+        new SendRequestBuilder("%RETRY%g").queue(0)
+            .sender(producer, "", BrokerFixture.ADDRESS, 0)
+            .contents(MessageProperties.format(Map.of("RETRY_TOPIC", "orders", "DELAY", level)), ByteBuffer.allocate(1))
+            .reconsumed(count, limit == null ? OptionalInt.empty() : OptionalInt.of(limit))
+            .build());
+    fixture.pass(Duration.ofSeconds(30));
+
+    assertThat(fixture.messages("%DLQ%g", 0)).as(client).hasSize(deadLetters);
+    assertThat(fixture.messages("%RETRY%g", 0)).as(client).hasSize(1 - deadLetters);
   }
 
   @Test

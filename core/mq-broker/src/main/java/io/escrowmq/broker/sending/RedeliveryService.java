@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+import java.util.OptionalInt;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OffsetIds;
 import io.escrowmq.broker.messages.PropertyTrimmer;
@@ -52,6 +53,9 @@ public record RedeliveryService(
 
   private static final int ONLY_QUEUE = 0;
 
+  /** The producer group in which official consumers send their own retries. */
+  private static final String OFFICIAL_RETRY_PRODUCER = "CLIENT_INNER_PRODUCER";
+
   /** Schedules a retry of a stored message, or appends a copy to the dead-letter topic. */
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     TopicNames.checkGroup(request.consumerGroup());
@@ -80,6 +84,25 @@ public record RedeliveryService(
     return id.isEmpty()
         || found.uniqueKey().filter(id::equals).isPresent()
         || OffsetIds.of(found.storeHost(), found.position()).equals(id);
+  }
+
+  /**
+   * Whether a message that its consumer sends to the retry topic has no retry left. A count that
+   * equals the request's own limit is final for the light client and for orderly 4.x consumers.
+   * Other official consumers have already added the failed attempt to the count, but not to the
+   * delay level, and have one retry left.
+   */
+  boolean isLastAttempt(SendRequest request) {
+    int count = request.reconsumeTimes();
+    OptionalInt limit = request.maxReconsumeTimes();
+    if (limit.isEmpty()) {
+      return count > groups.maxRetries(TopicNames.groupOf(request.topic()));
+    }
+    boolean countsFailedAttempt =
+        request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
+            && MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL)
+                .equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1)));
+    return (countsFailedAttempt ? count - 1 : count) >= limit.getAsInt();
   }
 
   /**

@@ -274,7 +274,7 @@ public final class SendService implements SendServices {
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
     QueueId queue = admission.queueFor(request, topic);
     if (TopicNames.isRetry(topic.name())
-        && request.reconsumeTimes() >= maxReconsumeTimes(request)) {
+        && dependencies.redelivery().isLastAttempt(request)) {
       admission.checkSize(request);
       return dependencies.redelivery().deadLetter(request);
     }
@@ -332,10 +332,5 @@ public final class SendService implements SendServices {
                   new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key);
               return SendReceipts.ofHeld(queue.queue(), id, key, handle.encode());
             }));
-  }
-
-  private int maxReconsumeTimes(SendRequest request) {
-    String group = TopicNames.groupOf(request.topic());
-    return request.maxReconsumeTimes().orElseGet(() -> dependencies.groups().maxRetries(group));
   }
 }

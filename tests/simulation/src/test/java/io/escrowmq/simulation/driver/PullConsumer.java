@@ -1,5 +1,6 @@
 package io.escrowmq.simulation.driver;
 
+import io.escrowmq.broker.settings.DelayLevels;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.Invariant;
@@ -36,8 +37,8 @@ import java.util.stream.Stream;
  * do. Like the C++ client, it ignores the broker's notifications.
  */
 final class PullConsumer extends GroupConsumer {
-  /** The delay level that equals {@link #RETRY_DELAY_MS}. */
-  private static final String RETRY_LEVEL = "3";
+  /** The delays of a client's own retries, by the number of earlier attempts. */
+  private static final List<Integer> OWN_RETRY_DELAYS_MS = List.of(10_000, 30_000, 60_000);
 
   private final SimulatedConnection connection;
   private final Map<QueueId, Long> positions = new HashMap<>();
@@ -153,12 +154,8 @@ final class PullConsumer extends GroupConsumer {
 
   private void react(Message message, PendingDelivery delivery, Reaction reaction) {
     if (reaction == Reaction.FAIL) {
-      if (sendBack(message, RETRY_DELAY_MS) || delivery.attempts() < group().maxRetries()) {
-        group().fail(delivery, broker.nowMs() + RETRY_DELAY_MS);
-      } else {
-        // A client's own retry becomes a dead letter when its count reaches the limit.
-        group().giveUp(delivery);
-      }
+int delayMs = sendBack(message, RETRY_DELAY_MS) ? RETRY_DELAY_MS : OWN_RETRY_DELAYS_MS.get(message.reconsumeTimes());
+group().fail(delivery, broker.nowMs() + delayMs);
     } else if (reaction == Reaction.DEAD_LETTER) {
       sendBack(message, -1);
       group().giveUp(delivery);
@@ -199,9 +196,9 @@ final class PullConsumer extends GroupConsumer {
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
     properties.remove(MessageProperties.TRANSACTION);
     properties.put(MessageProperties.RETRY_TOPIC, spec.topic());
-    properties.put(MessageProperties.DELAY_LEVEL, RETRY_LEVEL);
+    properties.put(MessageProperties.DELAY_LEVEL, Integer.toString(DelayLevels.RETRY_BASE + message.reconsumeTimes()));
     return new SendRequestBuilder(retries.topic())
-        .queue(0)
+        .queue(0).sender("CLIENT_INNER_PRODUCER", "", SimulatedConnection.ADDRESS, broker.nowMs())
         .contents(MessageProperties.format(properties), message.body())
         .reconsumed(message.reconsumeTimes() + 1, OptionalInt.of(maxRetries))
         .build();
