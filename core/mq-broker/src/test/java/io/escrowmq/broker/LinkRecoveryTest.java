@@ -258,6 +258,23 @@ final class LinkRecoveryTest {
   }
 
   @Test
+  void aQueueThatWasAbsentDuringARestartContinuesAtItsAcknowledgedPosition() {
+    shop.send(Requests.to(SALES).queue(1).body("expired"));
+    sendAndCopy();
+    IntStream.range(0, 30).forEach(_ -> passOneDay());
+    shop.topic(SALES, 1);
+    shop.restart();
+    sendAndCopy();
+
+    shop.topic(SALES, 2);
+    shop.send(Requests.to(SALES).queue(1).body("new"));
+    sendAndCopy();
+
+    assertCentreHas("expired", "new");
+    assertThat(centre.problems(shop)).isEmpty();
+  }
+
+  @Test
   void aRestoredReceiverGetsItsLostMessagesAgain() {
     sendAndCopy("a");
     Storage backup = centre.backup();

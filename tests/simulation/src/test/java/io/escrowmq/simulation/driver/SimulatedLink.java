@@ -49,6 +49,9 @@ public final class SimulatedLink {
   /** The linked queues that were removed from their topic when a session opened after a restart. */
   private final Set<SourceQueue> absentAfterRestart = new HashSet<>();
 
+  /** The queues in which the link was allowed to omit a message. */
+  private final Set<SourceQueue> withOmissions = new HashSet<>();
+
   private record SourceQueue(String broker, QueueId queue) {}
 
   private record Connected(boolean isConnected, String error, List<String> obstacles)
@@ -168,7 +171,9 @@ public final class SimulatedLink {
 
   /** Allows the link to omit some of a source's waiting messages. */
   public void waive(SimulatedBroker source, Predicate<StoredMessage> selected) {
-    uncopied(source).stream().filter(selected).forEach(from(source).model()::waive);
+for (StoredMessage message : uncopied(source).stream().filter(selected).toList()) {
+from(source).model().waive(message);
+withOmissions.add(new SourceQueue(source.name(), message.queueId()));}
   }
 
   private void recordQueues(SimulatedBroker source) {
@@ -271,12 +276,21 @@ public final class SimulatedLink {
             .anyMatch(it -> refuses(it, topic) || cannotCompareAfterRestore(it, message));
   }
 
-  /** The position in a queue that was absent needs the message that was copied last. */
+  /** An unacknowledged position in a queue that was absent needs the message that was copied last. */
   private boolean isUnverifiable(SimulatedBroker source, StoredMessage message) {
     return absentAfterRestart.contains(new SourceQueue(source.name(), message.queueId()))
-        && (source.model().topic(message.sent().topic()).hasDeletedMessages()
+        && ((source.model().topic(message.sent().topic()).hasDeletedMessages() && isUnacknowledged(source, message.queueId()))
             || !source.node().isBucketReachable())
         && problemsOf(source).stream().anyMatch(it -> it.kind() == ProblemKind.STOPPED);
+  }
+
+  private boolean isUnacknowledged(SimulatedBroker source, QueueId queue) {
+    long acknowledged = source.operator().groups().progress().of(LinkServices.GROUP_PREFIX + peerOf(source)).getOrDefault(queue, 0L);
+    return brokersOf(peerOf(source)).stream()
+        .flatMap(it -> it.operator().services().links().admin().list().stream())
+        .flatMap(it -> it.queues().stream())
+        .filter(it -> it.sourceBroker().equals(source.name()) && it.source().equals(queue))
+        .anyMatch(it -> it.position() > acknowledged);
   }
 
   private static boolean refuses(SimulatedBroker receiver, String topic) {
@@ -287,7 +301,7 @@ public final class SimulatedLink {
   private boolean cannotCompareAfterRestore(SimulatedBroker receiver, StoredMessage message) {
     Set<QueueId> linked = linkedAtRestore.get(message.broker());
     return linked != null
-        && (!linked.contains(message.queueId())
+        && (!linked.contains(message.queueId()) || withOmissions.contains(new SourceQueue(message.broker(), message.queueId()))
             || receiver.model().topic(message.sent().topic()).hasDeletedMessages()
             || !receiver.node().isBucketReachable())
         && problemsOf(receiver).stream().anyMatch(it -> it.kind() == ProblemKind.STOPPED);

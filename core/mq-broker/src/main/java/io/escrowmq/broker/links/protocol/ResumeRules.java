@@ -92,7 +92,8 @@ public final class ResumeRules {
     return switch (position.state()) {
       case DIVERGED -> position;
       case RESUMING -> position.movedTo(queue.startOffset(), MessageFingerprint.NONE);
-      case UNVERIFIED -> verify(position.withState(State.ACTIVE, ""), queue, true);
+      // A position that the source's store has recorded as acknowledged skips no message.
+      case UNVERIFIED -> verify(position.withState(State.ACTIVE, ""), queue, queue.startOffset() < position.next());
       case ACTIVE, REFUSED ->
           queue.forkOffset() >= 0 && queue.forkOffset() < position.next()
               ? position.movedTo(queue.forkOffset(), MessageFingerprint.NONE)
