@@ -131,7 +131,12 @@ final class BrokerComponents {
             core.retentionClock());
     pullService = createPullService(readContext);
     core.offsets().setListener(pullService.changes());
-    membershipService = new MembershipService(core.registry(), core.topicManager(), readContext.filters(), readContext.startOffsets());
+    membershipService =
+        new MembershipService(
+            core.registry(),
+            core.topicManager(),
+            readContext.filters(),
+            readContext.startOffsets());
     offsetService = createOffsetService(readContext);
     rates = new CounterRates(core.counters(), time);
     LinkEngine links = links(readContext, sending, random);

@@ -230,7 +230,8 @@ record BrokerCore(
             retentionClock,
             readers,
             settings.retention().store(),
-            unread.sizes()), unread.splitKeys(),
+            unread.sizes()),
+        unread.splitKeys(),
         runtime.time());
   }
 

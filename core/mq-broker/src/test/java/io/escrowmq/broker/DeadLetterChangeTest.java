@@ -1,11 +1,10 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.broker.runtime.StoreWrites;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.PopFixture.Got;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -20,6 +19,7 @@ import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -211,10 +211,13 @@ final class DeadLetterChangeTest {
     TableRow row = TableScan.all(fixture.storage.tables(), "dead-letter-history").getFirst();
     assertThat(row.key().asUtf8())
         .isEqualTo("orders@" + deadMs / 86_400_000 + "@232152580a5b38667593ff2077f087ae");
-    assertThat(HexFormat.of().formatHex(row.value().toArray())).isEqualTo("01%016x0200000267", deadMs);
+    assertThat(HexFormat.of().formatHex(row.value().toArray()))
+        .isEqualTo("01%016x0200000267", deadMs);
 
-    Bytes withoutOptionalFields = Bytes.wrap(HexFormat.of().parseHex("01%016x0200".formatted(deadMs)));
-    StoreWrites.atomic(fixture.storage, new Mutation.Put("dead-letter-history", row.key(), withoutOptionalFields));
+    Bytes withoutOptionalFields =
+        Bytes.wrap(HexFormat.of().parseHex("01%016x0200".formatted(deadMs)));
+    StoreWrites.atomic(
+        fixture.storage, new Mutation.Put("dead-letter-history", row.key(), withoutOptionalFields));
     assertThat(stateOfFirst()).isEqualTo(MessageDesk.State.DEAD);
 
     fixture.broker.topics().delete("orders");
@@ -224,7 +227,11 @@ final class DeadLetterChangeTest {
 
   @Test
   void anExpiredLettersMessageStaysDeadLetteredUnlessTheLetterWasResent() {
-    fixture.broker.topics().createOrUpdate(new TopicConfig("orders", 4, 4, 6, 0, false, Map.of("reserve.time", "9000")));
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig("orders", 4, 4, 6, 0, false, Map.of("reserve.time", "9000")));
     fail("expires", "resent");
     change(RESEND, 1);
     member.ackAll(member.pop(9, 1_000));
@@ -269,7 +276,11 @@ final class DeadLetterChangeTest {
 
   private void pullAndWait(String... topics) {
     for (String topic : topics) {
-      BrokerFixture.get(fixture.pull(BrokerFixture.pull(new FakeConnection("c"), new QueueId(topic, 0), 0, 0, "*", "g"))).close();
+      BrokerFixture.get(
+              fixture.pull(
+                  BrokerFixture.pull(
+                      new FakeConnection("c"), new QueueId(topic, 0), 0, 0, "*", "g")))
+          .close();
     }
     fixture.pass(Duration.ofSeconds(30));
   }

@@ -1,10 +1,5 @@
 package io.escrowmq.broker;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.escrowmq.spi.protocol.SendRequestBuilder;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.escrowmq.spi.storage.MessageProperties;
-import java.nio.ByteBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.messages.OffsetIds;
@@ -13,11 +8,14 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +23,8 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RedeliveryTest {
 
@@ -356,9 +356,12 @@ final class RedeliveryTest {
   void aConsumersOwnRetryGetsAsManyAttemptsAsASendBack(
       String client, String producer, int count, Integer limit, String level, int deadLetters) {
     fixture.send(
-        new SendRequestBuilder("%RETRY%g").queue(0)
+        new SendRequestBuilder("%RETRY%g")
+            .queue(0)
             .sender(producer, "", BrokerFixture.ADDRESS, 0)
-            .contents(MessageProperties.format(Map.of("RETRY_TOPIC", "orders", "DELAY", level)), ByteBuffer.allocate(1))
+            .contents(
+                MessageProperties.format(Map.of("RETRY_TOPIC", "orders", "DELAY", level)),
+                ByteBuffer.allocate(1))
             .reconsumed(count, limit == null ? OptionalInt.empty() : OptionalInt.of(limit))
             .build());
     fixture.pass(Duration.ofSeconds(30));

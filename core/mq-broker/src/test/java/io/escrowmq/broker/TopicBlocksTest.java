@@ -42,7 +42,8 @@ final class TopicBlocksTest {
 
   @Test
   void aKeyInTwoQueuesIsReportedButAProducersOwnHashFunctionIsNot() {
-    TopicConfig topic = new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
+    TopicConfig topic =
+        new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
     RetentionReport report = fixture.broker.operations().retention();
     fixture.broker.topics().createOrUpdate(topic);
     fixture.send(Requests.to("t").queue(0).property("KEYS", "a").body("old"));

@@ -40,7 +40,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())),
             RetentionReport.Unread::messages)
         .forEach(this::expiring);
-worst(report.topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
+    worst(report.topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
   }
 
   /** Reports a forward jump of the clock for as long as the jump extends the retention. */
@@ -101,9 +101,15 @@ worst(report.topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
   }
 
   private void splitKeys(String topic) {
-    inspection.add(Code.COMPACTION_KEYS_SPLIT, 1L, topic, null,
-        "The compacted topic " + topic + " has keys in more than one queue, so their old values are never replaced or deleted."
-        + " Send each key to one queue, and copy the current values into a new compacted topic",
+    inspection.add(
+        Code.COMPACTION_KEYS_SPLIT,
+        1L,
+        topic,
+        null,
+        "The compacted topic "
+            + topic
+            + " has keys in more than one queue, so their old values are never replaced or deleted."
+            + " Send each key to one queue, and copy the current values into a new compacted topic",
         DetailsLink.topic(topic));
   }
 

@@ -80,8 +80,8 @@ public interface RetentionReport {
   }
 
   /**
-   * Returns the compacted topics in which a key was found in more than one queue, so that compaction
-   * cannot remove the key's old value. Based on samples.
+   * Returns the compacted topics in which a key was found in more than one queue, so that
+   * compaction cannot remove the key's old value. Based on samples.
    */
   default List<String> topicsWithSplitKeys() {
     return List.of();

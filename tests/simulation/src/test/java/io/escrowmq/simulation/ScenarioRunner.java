@@ -22,6 +22,9 @@ final class ScenarioRunner {
   /** The real time after which a scenario counts as hung. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+  private static final Path RAM_DISK = Path.of("/dev/shm");
+  private static final long MIN_RAM_DISK_BYTES = 2L << 30;
+
   private final Scenario scenario;
   private final History history = new History();
   private volatile int currentStep;
@@ -57,7 +60,7 @@ final class ScenarioRunner {
   }
 
   private History runInNewDirectory() throws IOException {
-    Path directory = Files.createTempDirectory("escrowmq-simulation");
+    Path directory = Files.createTempDirectory(temporaryRoot(), "escrowmq-simulation");
     try (Deployment deployment = new Deployment(scenario.configuration(), history)) {
       deployment.start(directory, scenario.seed());
       for (int index = 0; index < scenario.steps().size(); index++) {
@@ -73,6 +76,13 @@ final class ScenarioRunner {
         }
       }
     }
+  }
+
+  /** Prefers a file system in memory, because power cuts are simulated and need no real syncs. */
+  private static Path temporaryRoot() {
+    return Files.isWritable(RAM_DISK) && RAM_DISK.toFile().getUsableSpace() >= MIN_RAM_DISK_BYTES
+        ? RAM_DISK
+        : Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   private void apply(Scenario.BrokerStep next, Deployment deployment) {

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.blocks;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -24,6 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A store that keeps the oldest messages of a queue in blocks, which are compressed groups of
@@ -157,7 +157,10 @@ public final class BlockStorage extends DelegatingStorage {
       return Stream.empty();
     }
     long start = queue.startOffset();
-    return Stream.iterate(reader.headersFrom(queue, start), page -> !page.isEmpty(), page -> reader.headersFrom(queue, page.getLast().lastOffset() + 1))
+    return Stream.iterate(
+            reader.headersFrom(queue, start),
+            page -> !page.isEmpty(),
+            page -> reader.headersFrom(queue, page.getLast().lastOffset() + 1))
         .flatMap(List::stream)
         .filter(selected)
         .flatMap(it -> reader.messagesFrom(queue, Math.max(start, it.firstOffset())).stream());

@@ -1,24 +1,24 @@
 package io.escrowmq.broker.compaction;
 
-import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.spi.storage.QueueId;
-import java.util.stream.Collectors;
 import io.escrowmq.broker.blocks.BlockHeader;
-import java.util.Set;
-import java.util.List;
-import io.escrowmq.broker.runtime.QueueMessages;
-import java.util.concurrent.ConcurrentHashMap;
-import io.escrowmq.spi.protocol.TopicConfig;
-import java.util.HashMap;
-import io.escrowmq.broker.topics.CompactionPolicy;
-import io.escrowmq.broker.topics.CleanupPolicy;
-import java.util.HashSet;
-import java.util.Map;
-import java.time.Duration;
-import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.broker.topics.CompactionPolicy;
+import io.escrowmq.broker.topics.QueueSelector;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Finds the compacted topics in which a key has messages in its own queue and a value in another
@@ -61,21 +61,25 @@ public final class SplitKeyDetector {
     TopicConfig topic = topics.find(name);
     Inspection last = inspections.get(name);
     long nowMs = time.steadyMs();
-    if (topic != null && (last == null || last.split() || nowMs - last.atMs() >= INTERVAL.toMillis())) {
+    if (topic != null
+        && (last == null || last.split() || nowMs - last.atMs() >= INTERVAL.toMillis())) {
       CleanupPolicy.of(topic)
           .keySource()
-          .ifPresent(keys -> inspections.put(name, new Inspection(nowMs, hasSplitKey(topic, keys))));
+          .ifPresent(
+              keys -> inspections.put(name, new Inspection(nowMs, hasSplitKey(topic, keys))));
     }
   }
 
   private boolean hasSplitKey(TopicConfig topic, CompactionPolicy.KeySource source) {
     return topic.readQueues() > 1
         && misplacedKeys(topic, source).entrySet().stream()
-            .anyMatch(it -> hasAnyKey(new QueueId(topic.name(), it.getKey()), it.getValue(), source));
+            .anyMatch(
+                it -> hasAnyKey(new QueueId(topic.name(), it.getKey()), it.getValue(), source));
   }
 
   /** Returns the sampled keys with a value outside their own queue, by their own queue. */
-  private Map<Integer, Set<String>> misplacedKeys(TopicConfig topic, CompactionPolicy.KeySource source) {
+  private Map<Integer, Set<String>> misplacedKeys(
+      TopicConfig topic, CompactionPolicy.KeySource source) {
     Map<Integer, Set<String>> misplaced = new HashMap<>();
     for (QueueId queue : topics.readQueues(topic.name())) {
       QueueMessages.between(storage.log(), queue, 0, storage.extent(queue).endOffset())
@@ -83,9 +87,15 @@ public final class SplitKeyDetector {
           .filter(it -> !CompactionPolicy.isTombstone(it))
           .map(Message::propertiesText)
           .forEach(properties -> {
-            int own = topics.queueSelector().select(topic, properties, QueueSelector.ANY_QUEUE).orElse(queue.queue());
+            int own =
+                topics
+                    .queueSelector()
+                    .select(topic, properties, QueueSelector.ANY_QUEUE)
+                    .orElse(queue.queue());
             if (own != queue.queue()) {
-              source.keyOf(properties).ifPresent(misplaced.computeIfAbsent(own, _ -> new HashSet<>())::add);
+              source
+                  .keyOf(properties)
+                  .ifPresent(misplaced.computeIfAbsent(own, _ -> new HashSet<>())::add);
             }
           });
     }

@@ -1,23 +1,23 @@
 package io.escrowmq.broker.consuming;
 
-import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.members.ConsumeModeTracker;
-import java.util.List;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
-import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.runtime.StoreWrites;
-import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.List;
 
 /**
- * Moves the resent dead letters of a group that has changed from POP to pulling into the retry topic
- * that the group pulls. A copy and the offset after its original are written together. Blocks; one
- * thread runs the passes.
+ * Moves the resent dead letters of a group that has changed from POP to pulling into the retry
+ * topic that the group pulls. A copy and the offset after its original are written together.
+ * Blocks; one thread runs the passes.
  */
 final class ResentMessageMover {
   private final ReadContext readContext;
@@ -44,13 +44,17 @@ final class ResentMessageMover {
 
   private void move(String group, QueueId source) {
     QueueId target = new QueueId(TopicNames.retryOf(group), 0);
-    for (List<Message> page = nextPage(group, source); !page.isEmpty(); page = nextPage(group, source)) {
+    for (List<Message> page = nextPage(group, source);
+        !page.isEmpty();
+        page = nextPage(group, source)) {
       WriteBatch.Builder batch = WriteBatch.builder();
       page.stream()
           .filter(it -> isUnacknowledged(group, it))
-          .forEach(it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
+          .forEach(
+              it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
-      StoreWrites.atomic(readContext.storage(), batch.add(OffsetTable.putOf(group, source, next)).build());
+      StoreWrites.atomic(
+          readContext.storage(), batch.add(OffsetTable.putOf(group, source, next)).build());
       // The commit also drops the leases of the moved messages.
       readContext.offsets().commit(group, source, next);
     }
@@ -58,7 +62,8 @@ final class ResentMessageMover {
 
   private List<Message> nextPage(String group, QueueId queue) {
     long offset = readContext.offsets().find(group, queue).orElse(0);
-    return QueueMessages.page(readContext.log(), queue, offset, readContext.log().bounds(queue).max());
+    return QueueMessages.page(
+        readContext.log(), queue, offset, readContext.log().bounds(queue).max());
   }
 
   private boolean isUnacknowledged(String group, Message message) {

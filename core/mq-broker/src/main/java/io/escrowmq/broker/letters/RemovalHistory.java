@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Remembers a moved, purged or expired dead letter for as long as its original message can exist, so that
- * the message does not appear as consumed. The rows are grouped by topic and day; see {@code
- * docs/formats/broker-tables.md}. Stateless; blocks.
+ * Remembers a moved, purged or expired dead letter for as long as its original message can exist,
+ * so that the message does not appear as consumed. The rows are grouped by topic and day; see
+ * {@code docs/formats/broker-tables.md}. Stateless; blocks.
  */
 final class RemovalHistory {
   private static final String TABLE = "dead-letter-history";
@@ -66,15 +66,19 @@ final class RemovalHistory {
     return put(topics, deadLetter, target, false);
   }
 
-  private static Optional<Mutation> put(TopicManager topics, Message deadLetter, String target, boolean expired) {
+  private static Optional<Mutation> put(
+      TopicManager topics, Message deadLetter, String target, boolean expired) {
     String group = TopicNames.groupOf(deadLetter.topic());
     ByteWriter value =
         new ByteWriter()
             .int8(VERSION)
             .int64(deadLetter.storeTimeMs())
             .number(deadLetter.reconsumeTimes())
-            .text(target).bool(expired).text(group);
-    return keyOf(topics, deadLetter).map(key -> new Mutation.Put(TABLE, key, Bytes.wrap(value.toArray())));
+            .text(target)
+            .bool(expired)
+            .text(group);
+    return keyOf(topics, deadLetter)
+        .map(key -> new Mutation.Put(TABLE, key, Bytes.wrap(value.toArray())));
   }
 
   static Optional<Mutation> putExpired(TopicManager topics, Message deadLetter) {
@@ -88,7 +92,9 @@ final class RemovalHistory {
 
   /** Deletes a group's rows. Scans the table. */
   static void deleteGroup(Storage storage, String group) {
-    StoreWrites.deleteRows(storage, TABLE,
+    StoreWrites.deleteRows(
+        storage,
+        TABLE,
         TableScan.rows(storage.tables(), TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
             .filter(row -> decode(row).group().equals(group)));
   }
@@ -97,7 +103,8 @@ final class RemovalHistory {
     String group = TopicNames.groupOf(deadLetter.topic());
     return MessageOrigin.of(deadLetter)
         .filter(topic -> topics.find(topic) != null && deadLetter.uniqueKey().isPresent())
-        .map(topic -> new TopicDay(topic, deadLetter.storeTimeMs() / DAY_MS).key(group, deadLetter));
+        .map(
+            topic -> new TopicDay(topic, deadLetter.storeTimeMs() / DAY_MS).key(group, deadLetter));
   }
 
   /** Returns the step at which the message became a dead letter that has since been removed. */
@@ -118,7 +125,10 @@ final class RemovalHistory {
     String target = in.text();
     String removal = target.isEmpty() ? "was later purged" : "was later moved to " + target;
     boolean expired = in.hasMore() && in.bool();
-    return new Removal(new Step(Event.DEAD, atMs, attempts, "the dead letter " + (expired ? "has expired" : removal)), in.hasMore() ? in.text() : "");
+    return new Removal(
+        new Step(
+            Event.DEAD, atMs, attempts, "the dead letter " + (expired ? "has expired" : removal)),
+        in.hasMore() ? in.text() : "");
   }
 
   /** Deletes the rows of the days from which their topic has no message left. */

@@ -1,27 +1,29 @@
 package io.escrowmq.broker.letters;
 
-import org.slf4j.Logger;
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.escrowmq.spi.storage.Message;
 import io.escrowmq.broker.runtime.QueueMessages;
-import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.protocol.BrokerException;
-import org.slf4j.LoggerFactory;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Maintains the resend and removal records of dead letters that expire or no longer exist. Blocks. */
+/**
+ * Maintains the resend and removal records of dead letters that expire or no longer exist. Blocks.
+ */
 public record ResendRetention(Storage storage, TopicManager topics) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResendRetention.class);
@@ -86,9 +88,13 @@ public record ResendRetention(Storage storage, TopicManager topics) {
     try {
       List<Message> page = QueueMessages.page(storage.log(), queue, 0, endOffset);
       while (!page.isEmpty()) {
-        QueueBounds range = new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
-        Set<Long> handled = ResendRows.handled(storage.tables(), queue, range).boxed().collect(Collectors.toSet());
-        StoreWrites.inChunks(storage, page.stream()
+        QueueBounds range =
+            new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
+        Set<Long> handled =
+            ResendRows.handled(storage.tables(), queue, range).boxed().collect(Collectors.toSet());
+        StoreWrites.inChunks(
+            storage,
+            page.stream()
                 .filter(it -> !handled.contains(it.queueOffset()))
                 .flatMap(it -> RemovalHistory.putExpired(topics, it).stream())
                 .toList());
@@ -96,7 +102,10 @@ public record ResendRetention(Storage storage, TopicManager topics) {
       }
     } catch (StorageException | BrokerException e) {
       // Retention must go on, because only a deletion can make a full store writable again.
-      LOG.warn("the expiring dead letters of {} will be missing from their messages' histories: {}", queue, e.getMessage());
+      LOG.warn(
+          "the expiring dead letters of {} will be missing from their messages' histories: {}",
+          queue,
+          e.getMessage());
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -108,7 +108,8 @@ public record BrokerGroupDirectory(
           .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(consumerGroup))
           .forEach(topics::delete);
       topics.delete(TopicNames.deadLetterOf(consumerGroup));
-      BrokerExceptions.run(() -> new ResendRetention(readContext.storage(), topics).onGroupDeleted(consumerGroup));
+      BrokerExceptions.run(
+          () -> new ResendRetention(readContext.storage(), topics).onGroupDeleted(consumerGroup));
       readContext.redelivery().sendBacks().forget(consumerGroup);
     }
     if (withOffsets) {

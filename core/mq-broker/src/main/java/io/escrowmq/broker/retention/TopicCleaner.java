@@ -1,9 +1,9 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.compaction.QueueCompactor;
+import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
@@ -57,8 +57,9 @@ public final class TopicCleaner {
   private final LongAdder removedMessages = new LongAdder();
   private volatile boolean closed;
 
-  public TopicCleaner(BlockStorage storage, TopicRetention retention, SplitKeyDetector splitKeys, TimeSource time) {
-this.splitKeys = splitKeys;
+  public TopicCleaner(
+      BlockStorage storage, TopicRetention retention, SplitKeyDetector splitKeys, TimeSource time) {
+    this.splitKeys = splitKeys;
     this.storage = storage;
     this.retention = retention;
     this.time = time;
@@ -91,7 +92,10 @@ this.splitKeys = splitKeys;
     }
     retention.run(queues, this::runIsolated);
     splitKeys.removeObsolete();
-    queues.keySet().forEach(it -> runIsolated("inspecting the keys of topic " + it, () -> splitKeys.inspect(it)));
+    queues
+        .keySet()
+        .forEach(
+            it -> runIsolated("inspecting the keys of topic " + it, () -> splitKeys.inspect(it)));
     runIsolated("releasing archived blocks", this::releaseArchivedBlocks);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
     failedInLastPass = Set.copyOf(failedInPass);

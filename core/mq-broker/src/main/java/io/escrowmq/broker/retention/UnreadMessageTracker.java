@@ -1,7 +1,7 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -99,7 +99,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     this.counters = counters;
     this.time = time;
     this.sizes = sizes;
-this.splitKeys = new SplitKeyDetector(storage, topics, time);
+    this.splitKeys = new SplitKeyDetector(storage, topics, time);
   }
 
   public TopicSizes sizes() {
@@ -157,7 +157,7 @@ this.splitKeys = new SplitKeyDetector(storage, topics, time);
 
   @Override
   public synchronized void beforeDeletion(Map<QueueId, Long> deletedBelow) {
-deletedBelow.forEach(new ResendRetention(storage, topics)::beforeExpiry);
+    deletedBelow.forEach(new ResendRetention(storage, topics)::beforeExpiry);
     try {
       TopicReaders readers = readersOf(deletedBelow.keySet());
       List<Mutation> rows = new ArrayList<>();

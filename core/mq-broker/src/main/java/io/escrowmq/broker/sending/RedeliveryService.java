@@ -1,6 +1,5 @@
 package io.escrowmq.broker.sending;
 
-import java.util.OptionalInt;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OffsetIds;
 import io.escrowmq.broker.messages.PropertyTrimmer;
@@ -31,6 +30,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -273,8 +273,7 @@ public final class SendService implements SendServices {
   private CompletionStage<SendReceipt> route(
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
     QueueId queue = admission.queueFor(request, topic);
-    if (TopicNames.isRetry(topic.name())
-        && dependencies.redelivery().isLastAttempt(request)) {
+    if (TopicNames.isRetry(topic.name()) && dependencies.redelivery().isLastAttempt(request)) {
       admission.checkSize(request);
       return dependencies.redelivery().deadLetter(request);
     }

@@ -65,7 +65,9 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
     return report.diskSpace();
   }
 
-@Override public List<String> topicsWithSplitKeys() {
+  @Override
+  public List<String> topicsWithSplitKeys() {
     permissionChecker.requireCluster(PermissionChecker.GET);
-    return report.topicsWithSplitKeys();}
+    return report.topicsWithSplitKeys();
+  }
 }

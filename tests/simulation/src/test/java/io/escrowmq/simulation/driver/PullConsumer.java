@@ -154,8 +154,11 @@ final class PullConsumer extends GroupConsumer {
 
   private void react(Message message, PendingDelivery delivery, Reaction reaction) {
     if (reaction == Reaction.FAIL) {
-int delayMs = sendBack(message, RETRY_DELAY_MS) ? RETRY_DELAY_MS : OWN_RETRY_DELAYS_MS.get(message.reconsumeTimes());
-group().fail(delivery, broker.nowMs() + delayMs);
+      int delayMs =
+          sendBack(message, RETRY_DELAY_MS)
+              ? RETRY_DELAY_MS
+              : OWN_RETRY_DELAYS_MS.get(message.reconsumeTimes());
+      group().fail(delivery, broker.nowMs() + delayMs);
     } else if (reaction == Reaction.DEAD_LETTER) {
       sendBack(message, -1);
       group().giveUp(delivery);
@@ -196,9 +199,12 @@ group().fail(delivery, broker.nowMs() + delayMs);
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
     properties.remove(MessageProperties.TRANSACTION);
     properties.put(MessageProperties.RETRY_TOPIC, spec.topic());
-    properties.put(MessageProperties.DELAY_LEVEL, Integer.toString(DelayLevels.RETRY_BASE + message.reconsumeTimes()));
+    properties.put(
+        MessageProperties.DELAY_LEVEL,
+        Integer.toString(DelayLevels.RETRY_BASE + message.reconsumeTimes()));
     return new SendRequestBuilder(retries.topic())
-        .queue(0).sender("CLIENT_INNER_PRODUCER", "", SimulatedConnection.ADDRESS, broker.nowMs())
+        .queue(0)
+        .sender("CLIENT_INNER_PRODUCER", "", SimulatedConnection.ADDRESS, broker.nowMs())
         .contents(MessageProperties.format(properties), message.body())
         .reconsumed(message.reconsumeTimes() + 1, OptionalInt.of(maxRetries))
         .build();

@@ -171,9 +171,10 @@ public final class SimulatedLink {
 
   /** Allows the link to omit some of a source's waiting messages. */
   public void waive(SimulatedBroker source, Predicate<StoredMessage> selected) {
-for (StoredMessage message : uncopied(source).stream().filter(selected).toList()) {
-from(source).model().waive(message);
-withOmissions.add(new SourceQueue(source.name(), message.queueId()));}
+    for (StoredMessage message : uncopied(source).stream().filter(selected).toList()) {
+      from(source).model().waive(message);
+      withOmissions.add(new SourceQueue(source.name(), message.queueId()));
+    }
   }
 
   private void recordQueues(SimulatedBroker source) {
@@ -276,16 +277,25 @@ withOmissions.add(new SourceQueue(source.name(), message.queueId()));}
             .anyMatch(it -> refuses(it, topic) || cannotCompareAfterRestore(it, message));
   }
 
-  /** An unacknowledged position in a queue that was absent needs the message that was copied last. */
+  /**
+   * An unacknowledged position in a queue that was absent needs the message that was copied last.
+   */
   private boolean isUnverifiable(SimulatedBroker source, StoredMessage message) {
     return absentAfterRestart.contains(new SourceQueue(source.name(), message.queueId()))
-        && ((source.model().topic(message.sent().topic()).hasDeletedMessages() && isUnacknowledged(source, message.queueId()))
+        && ((source.model().topic(message.sent().topic()).hasDeletedMessages()
+                && isUnacknowledged(source, message.queueId()))
             || !source.node().isBucketReachable())
         && problemsOf(source).stream().anyMatch(it -> it.kind() == ProblemKind.STOPPED);
   }
 
   private boolean isUnacknowledged(SimulatedBroker source, QueueId queue) {
-    long acknowledged = source.operator().groups().progress().of(LinkServices.GROUP_PREFIX + peerOf(source)).getOrDefault(queue, 0L);
+    long acknowledged =
+        source
+            .operator()
+            .groups()
+            .progress()
+            .of(LinkServices.GROUP_PREFIX + peerOf(source))
+            .getOrDefault(queue, 0L);
     return brokersOf(peerOf(source)).stream()
         .flatMap(it -> it.operator().services().links().admin().list().stream())
         .flatMap(it -> it.queues().stream())
@@ -301,7 +311,8 @@ withOmissions.add(new SourceQueue(source.name(), message.queueId()));}
   private boolean cannotCompareAfterRestore(SimulatedBroker receiver, StoredMessage message) {
     Set<QueueId> linked = linkedAtRestore.get(message.broker());
     return linked != null
-        && (!linked.contains(message.queueId()) || withOmissions.contains(new SourceQueue(message.broker(), message.queueId()))
+        && (!linked.contains(message.queueId())
+            || withOmissions.contains(new SourceQueue(message.broker(), message.queueId()))
             || receiver.model().topic(message.sent().topic()).hasDeletedMessages()
             || !receiver.node().isBucketReachable())
         && problemsOf(receiver).stream().anyMatch(it -> it.kind() == ProblemKind.STOPPED);

@@ -353,8 +353,10 @@ public final class GroupModel {
         || delivery.filter(it -> !it.isRequired(nowMs)).isPresent()) {
       return EnumSet.allOf(State.class);
     }
-    boolean dead = abandoned.contains(message.id()) ||
-        deadLetters.all().stream().anyMatch(it -> it.original().equals(message) && !it.resent());
+    boolean dead =
+        abandoned.contains(message.id())
+            || deadLetters.all().stream()
+                .anyMatch(it -> it.original().equals(message) && !it.resent());
     return delivery
         .map(GroupModel::statesOf)
         .orElse(EnumSet.of(dead ? State.DEAD : State.CONSUMED));

@@ -26,6 +26,7 @@ public final class TopicModel {
   private final Set<Integer> replayed = new HashSet<>();
   private final Map<String, StoredMessage> newestByKey = new HashMap<>();
   private final Set<String> splitKeys = new HashSet<>();
+  private List<StoredMessage> lastReading = List.of();
   private TopicSettings settings;
   private Duration defaultRetention;
   private int layout;
@@ -53,6 +54,7 @@ public final class TopicModel {
     copy.splitKeys.addAll(splitKeys);
     copy.replayed.addAll(replayed);
     copy.compactedOverCopies = compactedOverCopies;
+    copy.lastReading = lastReading;
     copy.layout = layout;
     copy.hasGaps = hasGaps;
     copy.hasDeletedMessages = hasDeletedMessages;
@@ -156,6 +158,7 @@ public final class TopicModel {
   void delete() {
     hasDeletedMessages |= !stored.isEmpty();
     stored.clear();
+    lastReading = List.of();
     newestByKey.clear();
     splitKeys.clear();
     compactedOverCopies = false;
@@ -168,9 +171,13 @@ public final class TopicModel {
    * @param givenUp selects the messages that an operator has deleted ahead of their expiry
    */
   Changes reconcile(List<StoredMessage> reading, Predicate<StoredMessage> givenUp, long nowMs) {
-    List<StoredMessage> added = inOrderOfVisibility(without(reading, stored));
+    // Most steps leave a topic unchanged, and hashing its messages would dominate the run.
+    boolean unchanged = reading.equals(lastReading);
+    lastReading = reading;
+    List<StoredMessage> added =
+        inOrderOfVisibility(unchanged ? List.of() : without(reading, stored));
     added.forEach(this::add);
-    List<StoredMessage> removed = without(stored, reading);
+    List<StoredMessage> removed = unchanged ? List.of() : without(stored, reading);
     List<StoredMessage> superseded =
         removed.stream().filter(it -> isCompactable(it, reading, nowMs)).toList();
     List<StoredMessage> expired = without(removed, superseded);

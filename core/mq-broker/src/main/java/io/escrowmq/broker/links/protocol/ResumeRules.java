@@ -93,7 +93,9 @@ public final class ResumeRules {
       case DIVERGED -> position;
       case RESUMING -> position.movedTo(queue.startOffset(), MessageFingerprint.NONE);
       // A position that the source's store has recorded as acknowledged skips no message.
-      case UNVERIFIED -> verify(position.withState(State.ACTIVE, ""), queue, queue.startOffset() < position.next());
+      case UNVERIFIED ->
+          verify(
+              position.withState(State.ACTIVE, ""), queue, queue.startOffset() < position.next());
       case ACTIVE, REFUSED ->
           queue.forkOffset() >= 0 && queue.forkOffset() < position.next()
               ? position.movedTo(queue.forkOffset(), MessageFingerprint.NONE)
