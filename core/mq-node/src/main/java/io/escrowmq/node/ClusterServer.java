@@ -421,16 +421,29 @@ public final class ClusterServer implements RunningServer {
     return clusterHealth(view, listening);
   }
 
+  /** Leaves out the problems of archives, which each broker reports for itself. */
+  private Optional<StorageHealth> degradedShard() {
+    return localNodes()
+        .map(node -> node.health().storage())
+        .filter(health -> health.state() == StorageHealth.State.DEGRADED)
+        .filter(health ->
+            archives().values().stream()
+                .flatMap(archive -> archive.problems().stream())
+                .noneMatch(problem -> problem.remedy().equals(health.remedy())))
+        .findFirst();
+  }
+
   private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
     List<Integer> unserved =
         view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
     if (unserved.isEmpty()) {
-      StorageHealth copies =
+      StorageHealth storage =
           replicaTroubles().stream()
               .findFirst()
               .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.text(), it.remedy()))
+              .or(this::degradedShard)
               .orElse(StorageHealth.UP);
-      return new NodeHealth(true, copies.reason(), copies.remedy(), copies, listening);
+      return new NodeHealth(true, storage.reason(), storage.remedy(), storage, listening);
     }
     return new NodeHealth(
         unserved.size() < view.shards().size(),

@@ -30,11 +30,12 @@ record MariaDbDriver() implements DatabaseDriver {
       "set autocommit = 1, sql_select_limit = 9223372036854775807,"
           + " sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
 
-  /**
-   * The settings that TiDB or OceanBase may lack, and that are therefore set only if they differ.
-   */
-  private static final Map<String, String> OPTIONAL_SESSION =
-      Map.of("completion_type", "NO_CHAIN", "sql_safe_updates", "OFF", "sql_big_selects", "ON");
+  /** The settings that TiDB or OceanBase may lack. */
+  private static final List<String> OPTIONAL_SESSION =
+      List.of("completion_type = 'NO_CHAIN'", "sql_safe_updates = 0", "sql_big_selects = 1");
+
+  /** The error codes for an unknown variable and for an unsupported feature. */
+  private static final Set<Integer> UNSUPPORTED_CODES = Set.of(1193, 1235);
 
   private static final List<String> READ_ONLY =
       List.of(
@@ -83,10 +84,13 @@ record MariaDbDriver() implements DatabaseDriver {
   public void overrideDefaults(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(SESSION);
-      for (var found : variables(connection, OPTIONAL_SESSION.keySet()).entrySet()) {
-        String wanted = OPTIONAL_SESSION.get(found.getKey());
-        if (!found.getValue().equals(wanted)) {
-          statement.execute("set " + found.getKey() + " = '" + wanted + "'");
+      for (String setting : OPTIONAL_SESSION) {
+        try {
+          statement.execute("set " + setting);
+        } catch (SQLException e) {
+          if (!UNSUPPORTED_CODES.contains(e.getErrorCode())) {
+            throw e;
+          }
         }
       }
     }
