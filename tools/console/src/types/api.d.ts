@@ -487,7 +487,9 @@ interface Job {
   lag: number;
   failed: number;
   late: number;
+  unmatched: number;
   missingTopics: string[];
+  defects: string[];
   deliveries: Array<{table: string; destination: string; group: string; lag: number; error?: string; lastRejection?: string}>;
 }
 

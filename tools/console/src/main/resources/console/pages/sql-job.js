@@ -43,9 +43,11 @@ export function JobDetails({name, changed, edit}) {
     && html`<dt>${label}</dt><dd>${names.map((it, i) => [i > 0 && ', ', html`<a href=${href(['topics', it])}>${it}</a>`])}</dd>`;
   const errors = [
     job.error,
+    ...job.defects.map((cause) => t('sql.defect', {cause})),
     ...job.missingTopics.map((topic) => t('stream.missing', {topic})),
     job.failed > 0 && t('sql.failed', {count: job.failed}),
     job.late > 0 && t('sql.late', {count: job.late}),
+    job.unmatched > 0 && t('sql.unmatched', {count: job.unmatched}),
     ...job.deliveries.flatMap((it) => [it.error, it.lastRejection].map((text) => text && `${it.table}: ${text}`)),
   ];
   return html`
@@ -111,14 +113,14 @@ function ControlJob({name, verb, changed, close}) {
  */
 export function SaveJob({script, job, saved, close}) {
   const choosesOwner = Boolean(session.get()?.user) && may('ADMIN');
-  const [form, setForm] = useState({name: job?.name ?? '', from: '', owner: (choosesOwner && job?.owner) || '', reset: false});
+  const [form, setForm] = useState({name: job?.name ?? '', from: '', owner: (choosesOwner && job?.owner) || '', reset: false, partial: false});
   const [settled, setSettled] = useState(form);
   useEffect(() => {
     const timer = setTimeout(() => setSettled(form), PREVIEW_DELAY_MS);
     return () => clearTimeout(timer);
   }, [form]);
   const {name, reset} = settled;
-  const body = {script, reset, from: settled.from || undefined, owner: settled.owner || undefined};
+  const body = {script, reset, allowPartial: settled.partial || undefined, from: settled.from || undefined, owner: settled.owner || undefined};
   const preview = usePreview('PUT', name ? path('jobs', name) : null, {body});
   const effect = /** @type {JobChangeResult | undefined} */ (preview.data);
   const set = (/** @type {string} */ key) => (/** @type {string | boolean} */ value) => setForm({...form, [key]: value});
@@ -128,15 +130,16 @@ export function SaveJob({script, job, saved, close}) {
     go(['sql', name]);
     return t('sql.saved', {name});
   };
-  const options = {from: body.from, as: body.owner, reset: reset ? '' : undefined};
+  const options = {from: body.from, as: body.owner, reset: reset ? '' : undefined, 'allow-partial': settled.partial ? '' : undefined};
   return html`<${Change} title=${t('sql.save')} action=${t('sql.apply')} run=${run} close=${close}
-    ready=${Boolean(effect) && settled === form} danger=${reset || Boolean(effect?.droppedState.length)}
+    ready=${Boolean(effect) && settled === form} danger=${reset || settled.partial || Boolean(effect?.droppedState.length)}
     command=${name && command(['sql', 'apply'], [name, `${name}.sql`], options)}>
     <${Field} label=${t('sql.job')} name="name" value=${form.name} onChange=${set('name')} required focus />
     <${Field} label=${t('sql.from')} name="from" value=${form.from} onChange=${set('from')} hint=${t('sql.from.hint')} />
     ${choosesOwner && html`<${Field} label=${t('sql.owner')} name="owner" value=${form.owner} onChange=${set('owner')}
       placeholder=${session.get()?.user} />`}
     <${Check} label=${t('sql.reset')} name="reset" checked=${form.reset} onChange=${set('reset')} />
+    <${Check} label=${t('sql.partial')} name="partial" checked=${form.partial} onChange=${set('partial')} />
     <${Problem} error=${preview.error} retry=${preview.again} />
     ${effect && html`
       <p>${t('sql.effect', {version: effect.version, waiting: effect.waiting})}</p>

@@ -2,6 +2,7 @@ package io.escrowmq.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.sql.operator.StateChangeReport;
 import io.escrowmq.sql.operator.TranslationContext;
 import io.escrowmq.sql.row.JavaValues;
 import io.escrowmq.sql.row.Row;
@@ -123,11 +124,24 @@ public final class CompiledScript {
 
   /**
    * Returns the state signature of each store, by store name. A signature is a text that describes
-   * the store's keys and contents. A changed script can continue with a store only if the store's
-   * signature is unchanged.
+   * the store's keys and contents. To continue with the state, a changed script must have the same
+   * signatures, or be compiled with {@link Sql#compile(String, String, List, Map)}.
    */
   public Map<String, String> stateSignatures() {
-    return translation.state().signatures();
+    return translation.state().storedSignatures();
+  }
+
+  /** Compares the script with the version from whose signatures it was compiled. */
+  public SqlStateChange stateChange() {
+    StateChangeReport report = translation.state().report();
+    return new SqlStateChange(
+        translation.state().conflicts(),
+        report.emptySteps().stream()
+            .map(it -> new SqlStateChange.EmptyStep(it.name(), it.input(), it.output()))
+            .toList(),
+        report.loadedTopics(),
+        report.versionedTopics(),
+        report.replacedJoins());
   }
 
   /** Returns the stores that never delete a key. */

@@ -41,13 +41,14 @@ final class ScriptCompiler {
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
   private final Map<String, SqlOutput> outputs = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
-  private final ScriptDefects defects = new ScriptDefects();
+  private final ScriptDefects defects;
 
   ScriptCompiler(
       String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
     FunctionRegistry functions = new FunctionRegistry();
     javaFunctions.forEach(it -> functions.add(declaration(it)));
     this.script = script;
+    this.defects = script.settings().defects();
     this.isTrial = isTrial;
     this.topology = Topology.of(job);
     this.planner = new QueryPlanner(functions, script.settings());
@@ -87,6 +88,11 @@ final class ScriptCompiler {
     }
   }
 
+  ScriptCompiler continuing(Map<String, String> signatures) {
+    context.state().continueFrom(signatures);
+    return this;
+  }
+
   CompiledScript compile() {
     script.tables().forEach(it -> tables.put(it.name(), planner.addTable(it)));
     for (ScriptStatement statement : script.statements()) {
@@ -116,6 +122,7 @@ final class ScriptCompiler {
     }
     context.finish();
     warnOfUnusedParts();
+    warnings.addAll(context.state().report().warnings());
     defects.list().forEach(it -> warn(it.position(), it.reason()));
     return new CompiledScript(
         topology,
@@ -211,6 +218,7 @@ final class ScriptCompiler {
     } else {
       sink.write();
     }
+    context.state().report().addQuery(table, query.root());
     outputs.merge(
         table.name(),
         output(table, true, sink.isUpdating()),

@@ -6,6 +6,7 @@ import io.escrowmq.sql.table.TableInference;
 import io.escrowmq.streams.Topology;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +45,23 @@ public final class Sql {
    * @throws IllegalArgumentException if the job's name or a function's declaration is invalid
    */
   public static CompiledScript compile(String job, String script, List<SqlFunction> functions) {
+    return compile(job, script, functions, Map.of());
+  }
+
+  /**
+   * Compiles a script that continues with stored state, and may have wider decimals, further
+   * aggregates and further columns of joined tables. The topology must not be started if {@link
+   * CompiledScript#stateChange} has conflicts.
+   *
+   * @param signatures the {@link CompiledScript#stateSignatures} of the version that ran last
+   */
+  public static CompiledScript compile(
+      String job, String script, List<SqlFunction> functions, Map<String, String> signatures) {
     CompiledScript compiled =
-        SqlScriptException.reporting(
-            () -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
+        SqlScriptException.reporting(() ->
+            new ScriptCompiler(job, ScriptParser.parse(script), functions, false)
+                .continuing(signatures)
+                .compile());
     compiled
         .defects()
         .forEach(

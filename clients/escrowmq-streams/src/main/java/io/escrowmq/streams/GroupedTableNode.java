@@ -4,6 +4,7 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.internal.RowPair;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateKey;
 import io.escrowmq.streams.runtime.StateSlot;
@@ -86,7 +87,7 @@ record GroupedTableNode<K, G, V>(
           rows.put(
               updated(stored == null ? empty : stored, RowPair.of(change), functions), context);
         });
-    StateStore added = StateStore.ofValues(TopologyGraph.nameOf("rows", name));
+    StateStore added = StateStore.ofValues(StepNames.of("rows", name));
     graph.registerName(added.name(), "rows in the groups of " + name, false);
     table.listen(
         added, (window, value, context) -> regroup(new KeySlots(added, context), name, value));

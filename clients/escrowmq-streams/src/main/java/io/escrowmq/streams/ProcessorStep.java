@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.internal.ReorderBuffer;
+import io.escrowmq.streams.internal.TableJoinHooks.ReloadingProcessor;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.KeyState;
@@ -85,7 +86,8 @@ final class ProcessorStep<K, V, S, R> {
     keyed.step.follow(
         store,
         (value, context) -> {
-          if (buffer.add(new KeySlots(store, context), keyed.values().encode(value))) {
+          if ((processor instanceof ReloadingProcessor it && it.isReloaded(value))
+              || buffer.add(new KeySlots(store, context), keyed.values().encode(value))) {
             call(context, false, call -> processor.buffered(key(context), value, call));
           } else {
             call(context, false, call -> processor.late(key(context), value, call));

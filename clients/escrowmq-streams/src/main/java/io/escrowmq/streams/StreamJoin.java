@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeySlots;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.KeyState;
@@ -164,7 +165,7 @@ final class StreamJoin<V, T, R> {
 
   private String generatedName() {
     String name =
-        TopologyGraph.nameOf(
+        StepNames.of(
             kind.toString().replace(' ', '-'), left.step.name() + "--" + right.step.name());
     left.graph.compatibility().unnamedJoin(name);
     return name;

@@ -3,6 +3,7 @@ package io.escrowmq.streams;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.streams.internal.EventTimeSource;
+import io.escrowmq.streams.internal.TableJoinHooks.ContextFunction;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.ProcessingContext;
@@ -145,8 +146,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
+    BiFunction<V, ProcessingContext, List<R>> function = ContextFunction.of(change);
     next.add((value, input, context) ->
-        StandardFormats.requirePresent(change.apply(value), "the result of flatMap")
+        StandardFormats.requirePresent(function.apply(value, context), "the result of flatMap")
             .forEach(it -> changed.accept(it, context)));
     return changed;
   }

@@ -5,6 +5,7 @@ import io.escrowmq.streams.internal.ForeignKeyIndex;
 import io.escrowmq.streams.internal.ForeignKeyMerger;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.internal.RowPair;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateKey;
 import io.escrowmq.streams.runtime.StateSlot;
@@ -39,8 +40,7 @@ record TableJoin<K, V, T, R>(
   Table<K, R> byKey() {
     KeyedNode.requireSameKeys(left.rows().keys, right.rows().keys);
     RepartitionStep<byte[]> step = resultStep(kind + " of tables", bothTimes());
-    StateStore sides =
-        StateStore.ofSlots(TopologyGraph.nameOf("sides", name), it -> StateStore.NEVER);
+    StateStore sides = StateStore.ofSlots(StepNames.of("sides", name), it -> StateStore.NEVER);
     left.graph().registerName(sides.name(), "sides of " + name, false);
     TableRows<K, R> rows = resultRows(step);
     // A change is sent as a pair. The first element is a marker that is present only for the left
@@ -73,7 +73,7 @@ record TableJoin<K, V, T, R>(
   /** Joins each left row with the right row of its foreign key. */
   Table<K, R> byForeignKey(Function<V, byte @Nullable []> foreignKey) {
     TopologyGraph graph = left.graph();
-    String merge = TopologyGraph.nameOf("merge", name);
+    String merge = StepNames.of("merge", name);
     EventTimeSource level = bothTimes();
     EventTimeSource responses = left.eventTimeSource();
     for (int i = 0; i < ForeignKeyIndex.LEVELS; i++) {
@@ -129,7 +129,7 @@ record TableJoin<K, V, T, R>(
   private void sendChanges(Function<V, byte @Nullable []> foreignKey, Routes routes) {
     // Each left row's foreign key is stored, so that the row's index entry can be found even after
     // a new version has changed the foreign-key function.
-    StateStore indexed = StateStore.ofValues(TopologyGraph.nameOf("keys", name));
+    StateStore indexed = StateStore.ofValues(StepNames.of("keys", name));
     left.graph().registerName(indexed.name(), "foreign keys of " + name, false);
     left.listen(
         indexed,
@@ -166,7 +166,7 @@ record TableJoin<K, V, T, R>(
   }
 
   private String indexStep(int level) {
-    return TopologyGraph.nameOf("index" + level, name);
+    return StepNames.of("index" + level, name);
   }
 
   private EventTimeSource bothTimes() {

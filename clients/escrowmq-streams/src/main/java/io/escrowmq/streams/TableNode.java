@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeyExpiry;
 import io.escrowmq.streams.internal.MessageParts;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.KeyState;
@@ -404,7 +405,7 @@ final class TableNode<K, V> implements Table<K, V> {
   public Table<K, V> expireAfter(Duration lifetime) {
     long lifetimeMs = WindowDefinition.millis("the lifetime of a key", lifetime, 1);
     TableRows<K, V> own = deletable("expireAfter");
-    KeyExpiry expiry = new KeyExpiry(TopologyGraph.nameOf("expiry", name()), lifetimeMs);
+    KeyExpiry expiry = new KeyExpiry(StepNames.of("expiry", name()), lifetimeMs);
     graph.node("expire after " + lifetime, node);
     graph.registerName(expiry.store().name(), "expiry of " + name(), false);
     own.expiry = expiry;

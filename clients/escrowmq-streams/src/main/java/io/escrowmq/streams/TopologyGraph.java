@@ -11,6 +11,7 @@ import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.OrderDependencyAnalyzer;
 import io.escrowmq.streams.internal.ReadAheadFormat;
 import io.escrowmq.streams.internal.StateCompatibilityChecker;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.internal.StoreHints;
 import io.escrowmq.streams.internal.TableMessages;
 import io.escrowmq.streams.internal.TopologyNode;
@@ -21,7 +22,6 @@ import io.escrowmq.streams.runtime.StateStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** A topology under construction. */
@@ -91,17 +90,6 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     return topic;
   }
 
-  /** Generates an unnamed step's name, which is the same in every version of the topology. */
-  static String nameOf(String kind, String about) {
-    String plain = kind + "-" + about;
-    if (Plan.NAME.matcher(plain).matches()) {
-      return plain;
-    }
-    CRC32 sum = new CRC32();
-    sum.update(about.getBytes(UTF_8));
-    return kind + "-" + HexFormat.of().toHexDigits((int) sum.getValue());
-  }
-
   @Override
   public String application() {
     return application;
@@ -157,7 +145,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     TopologyNode node = node("table " + checkedTopic(topic));
     RepartitionStep<byte[]> step =
         new RepartitionStep<>(
-            nameOf("table", topic),
+            StepNames.of("table", topic),
             StandardFormats.BYTES,
             EventTimeSource.of(topic, node).upstream(),
             topic);
@@ -419,18 +407,6 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     started = true;
     enableChangelogs();
     firstTimestampSteps.forEach(timestampSteps::putIfAbsent);
-    Map<String, CompiledTopology.Source> reading = new HashMap<>();
-    sources.forEach((topic, it) ->
-        reading.put(
-            topic,
-            new CompiledTopology.Source(
-                it.sink(),
-                it.isTable(),
-                timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
-                it.isTable() || StandardFormats.hasMetadata(it.values()),
-                it.isTable() || fromOldest.contains(topic),
-                storeHints().preloadedTables().contains(topic),
-                it.readAhead())));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);
@@ -463,13 +439,30 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     return new CompiledTopology(
         application,
         plan,
-        reading,
+        compileSources(),
         resendTargets,
         all,
         watermarks,
         ordered,
         commutative,
         stored -> adapt(stored, poison));
+  }
+
+  private Map<String, CompiledTopology.Source> compileSources() {
+    Map<String, CompiledTopology.Source> reading = new HashMap<>();
+    sources.forEach((topic, it) ->
+        reading.put(
+            topic,
+            new CompiledTopology.Source(
+                it.sink(),
+                it.isTable(),
+                timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
+                it.isTable() || StandardFormats.hasMetadata(it.values()),
+                it.isTable() || fromOldest.contains(topic),
+                storeHints().preloadedTables().contains(topic),
+                storeHints().tableLoads().of(topic),
+                it.readAhead())));
+    return reading;
   }
 
   private void enableChangelogs() {

@@ -3,8 +3,10 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.streams.internal.StoreHints;
+import io.escrowmq.streams.internal.TableJoinHooks.ContextFunction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,5 +74,64 @@ final class PreloadedTableTest {
             .toList();
     assertThat(cluster.texts("joined")).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(cluster.texts("windowed")).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anAddedStoreGetsTheRetainedRowsAndAnOldStoreGetsNoRowTwice(int seed) {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    MemoryCluster cluster = new MemoryCluster(1 + seed % 2, "payments", "cards");
+    sendAll(cluster, "cards", "=expired");
+    cluster.replay(histories("old"), 1, random);
+    cluster.brokers.forEach(it -> it.deleteMessages("cards"));
+    sendAll(cluster, "cards", "=retained");
+    cluster.settle();
+    cluster.killAll();
+
+    sendAll(cluster, "payments", "");
+    cluster.replay(histories("old", "new"), 1 + seed % 3, random);
+
+    assertThat(cluster.texts("old")).hasSize(KEYS).containsOnly("=expired=retained");
+    assertThat(cluster.texts("new")).hasSize(KEYS).containsOnly("=retained");
+    assertThat(cluster.tasks())
+        .filteredOn(it -> it.name().topic().equals("cards"))
+        .allSatisfy(it -> {
+          long end = it.progress().position("");
+          assertThat(it.counts().events()).isEqualTo(end);
+          assertThat(it.progress().positions().entrySet())
+              .map(entry -> entry.toString().replaceFirst("/.*=", "="))
+              .contains("(load)=1", "(reload)=" + end, "(received)old=" + end, "(received)new=0");
+        });
+  }
+
+  /** Each store answers a payment with all rows that the store has received for the card. */
+  private static Topology histories(String... stores) {
+    Topology topology = Topology.of("lookup");
+    Stream<String> cards = topology.stream("cards", TEXT);
+    Stream<String> payments = topology.stream("payments", TEXT);
+    for (String store : stores) {
+      StoreHints.of(topology).tableLoads().add(store, "cards", 0);
+      cards
+          .flatMap(
+              new ContextFunction<String, List<String>>(
+                  (row, message) -> message.isKnownTo(store) ? List.of() : List.of(row)),
+              TEXT)
+          .merge(payments)
+          .keyBy(store + "-key", it -> it.split("=", -1)[0], TEXT)
+          .<String, String>process(
+              store,
+              TEXT,
+              (key, value, context) -> {
+                String rows = Objects.toString(context.state(), "");
+                if (value.equals(key)) {
+                  context.emit(rows);
+                } else {
+                  context.state(rows + value.substring(key.length()));
+                }
+              },
+              TEXT)
+          .to(store);
+    }
+    return topology;
   }
 }

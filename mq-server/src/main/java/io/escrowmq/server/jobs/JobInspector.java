@@ -79,6 +79,10 @@ record JobInspector(
         application.map(JobInspector::lag).orElseGet(this::lagBeforeFirstStart),
         counts.stream().mapToLong(TaskRow.Counts::failed).sum(),
         counts.stream().mapToLong(TaskRow.Counts::late).sum(),
+        application.stream()
+            .flatMap(it -> it.tasks().stream())
+            .mapToLong(it -> it.row().unmatched())
+            .sum(),
         missingTopics(),
         report.map(JobReport::defects).orElse(List.of()),
         deliveries);
@@ -138,14 +142,16 @@ record JobInspector(
     return application.tasks().stream()
         .flatMap(task -> task.row().stop().stream())
         .findFirst()
-        .map(stop ->
-            new Diagnosis(
-                JobState.PARKED,
-                "a task is parked at %s: %s. Apply a corrected script, or one with SET 'on-error' = 'dead-letter'. An operator can skip the message with './mq streams resume %s --skip'"
-                    .formatted(
-                        showError.apply(stop.origin()),
-                        showError.apply(stop.cause()),
-                        job.name())));
+        .map(stop -> new Diagnosis(JobState.PARKED, describe(stop)));
+  }
+
+  private String describe(TaskRow.Stop stop) {
+    if (stop.isAtGap()) {
+      return "a task is parked at %s: %s. To continue without the missing messages, an operator can run './mq streams resume %s --skip'. A longer retention of the topic prevents this loss"
+          .formatted(stop.origin(), stop.cause(), job.name());
+    }
+    return "a task is parked at %s: %s. Apply a corrected script, or one with SET 'on-error' = 'dead-letter'. An operator can skip the message with './mq streams resume %s --skip'"
+        .formatted(showError.apply(stop.origin()), showError.apply(stop.cause()), job.name());
   }
 
   private DeliveryStatus delivery(JobDelivery delivery, DeliveryReport report) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lag the number of events that the queries have not processed
  * @param failed the number of rows that the queries have skipped or turned into dead letters
  * @param late the number of rows that went to the topic of late rows
+ * @param unmatched the number of events for which a temporal join or a lookup join found no row
  * @param missingTopics the topics that the job reads and that do not exist
  * @param defects the causes for which the running job can give wrong results, and would be refused
  *     as a new job
@@ -38,6 +39,7 @@ public record JobStatus(
     long lag,
     long failed,
     long late,
+    Long unmatched,
     List<String> missingTopics,
     List<String> defects,
     List<DeliveryStatus> deliveries) {
@@ -45,8 +47,12 @@ public record JobStatus(
   static final String HALF_APPLIED_ERROR =
       "the last change is in progress or was interrupted; if this state persists, repeat the change";
 
-  /** Accepts the status from a server of a release that reports no defects. */
+  /**
+   * Accepts the status from a server of a release that reports neither defects nor unmatched
+   * events.
+   */
   public JobStatus {
+    unmatched = requireNonNullElse(unmatched, 0L);
     defects = requireNonNullElse(defects, List.of());
   }
 
@@ -116,6 +122,7 @@ public record JobStatus(
         parts.stream().mapToLong(JobStatus::lag).sum(),
         parts.stream().mapToLong(JobStatus::failed).sum(),
         parts.stream().mapToLong(JobStatus::late).sum(),
+        parts.stream().mapToLong(JobStatus::unmatched).sum(),
         newest.missingTopics.stream()
             .filter(topic -> parts.stream().allMatch(it -> it.missingTopics.contains(topic)))
             .toList(),

@@ -14,19 +14,23 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.jobs.JobControl;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Authority;
-import io.escrowmq.spi.protocol.security.BodyAccess;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,8 +97,7 @@ public final class JobSupervisor implements SmartLifecycle {
    */
   public JobStatus status(BrokerServices checked, StoredJob job) {
     String broker = checked.identity().name();
-    BodyAccess bodies = checked.authority().bodies();
-    List<String> topics = List.copyOf(job.plan().topicsRead());
+
     BrokerServices unchecked =
         brokers().stream()
             .filter(it -> it.identity().name().equals(broker))
@@ -104,10 +107,24 @@ public final class JobSupervisor implements SmartLifecycle {
                     ErrorCode.NOT_SERVING,
                     "broker " + broker + " is no longer running on this server",
                     "Retry the request."));
-    return new JobInspector(unchecked, destinations, job, text -> bodies.showError(topics, text))
+    return new JobInspector(
+            unchecked, destinations, job, text -> showError(checked.authority(), job, text))
         .status(
             workers.report(job.name()).filter(it -> it.version() == job.version()),
             workers.error());
+  }
+
+  /** Withholds an error from a caller who may not see the messages that the error can quote. */
+  private static String showError(Authority caller, StoredJob job, String text) {
+    List<String> topics =
+        Stream.concat(job.plan().topicsRead().stream(), job.formerInputs().stream()).toList();
+    return topics.stream()
+        .filter(it ->
+            !text.isEmpty()
+                && !caller.allows(new Need(Resource.topic(it), Set.of(Action.SUB, Action.GET))))
+        .findFirst()
+        .map(it -> "(withheld: needs Sub or Get on Topic:" + it + ")")
+        .orElseGet(() -> caller.bodies().showError(topics, text));
   }
 
   /**

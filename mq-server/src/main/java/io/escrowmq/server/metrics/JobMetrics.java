@@ -22,6 +22,7 @@ final class JobMetrics {
           "escrowmq_job_unhealthy",
           labels,
           job.state() == JobState.RUNNING || job.state() == JobState.STOPPED ? 0 : 1);
+      gauges.add("escrowmq_job_unmatched_total", labels, job.unmatched());
       supervisor
           .deliveryReports(job.name())
           .forEach((table, report) -> {

@@ -44,7 +44,7 @@ final class AggregateTranslator implements OperatorTranslator {
      * The indexes of the input columns that are repartitioned: the key columns, followed by the
      * columns that the aggregate functions read.
      */
-    private final List<Integer> kept;
+    private List<Integer> kept;
 
     private final AggregateCalls calls;
 
@@ -118,10 +118,12 @@ final class AggregateTranslator implements OperatorTranslator {
                   + input.columns().get(group.get(end)).origin()
                   + "; grace "
                   + grace);
+      kept = calls.arrange(store, context.state(), new StoredColumns(input, kept), key.size());
       if (assignsWindows
           && spec.kind() != WindowSpec.Kind.SESSION
           && !spec.grid().cumulative()
           && calls.isCommutative()) {
+
         context.markCommutative(store);
       }
       // If the rows already have window columns, those columns are part of the key. All rows of a
@@ -176,6 +178,7 @@ final class AggregateTranslator implements OperatorTranslator {
     private Relation running() {
       boolean isDistinct = calls.columns().isEmpty();
       String store = context.store(isDistinct ? "distinct" : "aggregate", signature());
+      kept = calls.arrange(store, context.state(), new StoredColumns(input, kept), key.size());
       Keyed<Row, Row> events = keyBy(store, events());
       if (isDistinct) {
         Stream<Row> first =

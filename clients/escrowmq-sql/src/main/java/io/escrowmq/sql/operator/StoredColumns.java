@@ -34,6 +34,14 @@ record StoredColumns(Relation relation, List<Integer> indexes) {
     return relation.signature(indexes);
   }
 
+  /** Returns the signature of each column. */
+  List<String> signatures() {
+    return indexes.stream()
+        .map(it -> relation.signature(List.of(it)))
+        .map(it -> it.substring(1, it.length() - 1))
+        .toList();
+  }
+
   Row pack(Row row) {
     return row.select(indexes);
   }

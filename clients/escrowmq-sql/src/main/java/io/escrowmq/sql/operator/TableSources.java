@@ -15,6 +15,7 @@ import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.Stream;
 import io.escrowmq.streams.Table;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.internal.StepNames;
 import io.escrowmq.streams.internal.StoreHints;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -130,6 +131,7 @@ public final class TableSources {
         name -> {
           MessageReader reader = reader(table);
           StoreHints.of(topology).preloadedTables().add(table.topic());
+          loadInto(StepNames.of("table", table.topic()), table, 0);
           return new LookupTable(
               topology.table(
                   table.topic(),
@@ -138,6 +140,11 @@ public final class TableSources {
                   Format.input(BODIES)),
               reader::read);
         });
+  }
+
+  /** Gives a store all messages of a table, also if the store is new or has another revision. */
+  void loadInto(String store, TableDefinition table, int revision) {
+    StoreHints.of(topology).tableLoads().add(store, table.topic(), revision);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
@@ -14,12 +15,15 @@ import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Stream;
+import io.escrowmq.streams.internal.TableJoinHooks.ContextFunction;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.type.RelDataType;
@@ -39,6 +43,9 @@ record TemporalJoinBuilder(
   private static final String NO_KEY = "";
 
   private static final int MAX_KEY_BYTES = 512;
+
+  /** Matches the beginning of the signature of a temporal join or a lookup join. */
+  static final Pattern SIGNATURE = Pattern.compile("keys \\[[^;]* = [^;]*; (time|columns) \\[");
 
   Relation build(RelNode leftNode, RexNode time, ImmutableBitSet needed) {
     ImmutableBitSet kept = condition.leftColumns(needed.union(RelOptUtil.InputFinder.bits(time)));
@@ -73,6 +80,11 @@ record TemporalJoinBuilder(
     String step =
         context.repartition(
             "lookup", "keys " + keySignature(left) + "; columns " + left.signature());
+    int lastKeyColumn = table.primaryKey().get(table.primaryKey().size() - 1);
+    context
+        .state()
+        .report()
+        .addLookupJoin(table.topic(), context.sources().columns(table).get(lastKeyColumn).origin());
     Stream<Row> pairs =
         left.rows()
             .keyBy(step, row -> key.apply(row), Format.text())
@@ -86,7 +98,7 @@ record TemporalJoinBuilder(
 
   private Relation versioned(StoredColumns left, int timeColumn, ImmutableBitSet needed) {
     Stream<Row> changes = context.sources().changelog(table);
-    StoredColumns right =
+    StoredColumns used =
         StoredColumns.of(
             Relation.of(changes, context.sources().columns(table), table.graceMs()),
             condition.rightColumns(needed).set(table.timeColumn()));
@@ -100,20 +112,18 @@ record TemporalJoinBuilder(
                 "time "
                     + left.relation().signature(List.of(timeColumn))
                     + " to "
-                    + right.relation().signature(List.of(table.timeColumn())),
+                    + used.relation().signature(List.of(table.timeColumn())),
                 "left columns " + left.signature(),
-                "right columns " + right.signature(),
+                "right columns " + used.signature(),
                 "grace " + grace));
+    StoredColumns right = load(store, used);
     Function<Row, String> key = key(left);
     Stream<Row> events =
         left.rows().map(row -> Row.of(key.apply(row), row, null), RowFormat.INSTANCE);
-    Stream<Row> versions =
-        changes.map(
-            it -> Row.of(it.get(0), null, it.get(1) instanceof Row row ? right.pack(row) : null),
-            RowFormat.INSTANCE);
+
     Stream<Row> pairs =
         events
-            .merge(versions)
+            .merge(versions(store, right))
             .keyBy(
                 context.state().stepName(store, "key"),
                 it -> (String) it.get(VersionedTableProcessor.KEY),
@@ -125,9 +135,60 @@ record TemporalJoinBuilder(
                 it ->
                     Row.of(
                         left.unpack(it.getRow(0)),
-                        it.get(1) instanceof Row version ? right.unpack(version) : null),
+                        it.get(1) instanceof Row version ? unpack(version, right) : null),
                 RowFormat.INSTANCE);
     return ResultIsolator.isolate(store, results(left.relation(), pairs, 0), left, right);
+  }
+
+  /**
+   * Arranges for the store to get the table's rows, and returns the columns that the store keeps:
+   * those of earlier versions of the script, followed by the newly used ones.
+   */
+  private StoredColumns load(String store, StoredColumns used) {
+    List<Integer> all = new ArrayList<>(used.indexes());
+    all.addAll(
+        ImmutableBitSet.range(table.columns().size()).except(ImmutableBitSet.of(all)).asList());
+    StateRegistry.Layout layout =
+        context
+            .state()
+            .extend(
+                store,
+                "right columns",
+                new StoredColumns(used.relation(), all).signatures(),
+                used.indexes().size());
+    int width = layout.order().size();
+    context.sources().loadInto(store, table, width - layout.original());
+    context.state().report().addTemporalJoin(store, table.topic(), width > layout.inherited());
+    return new StoredColumns(used.relation(), layout.order().stream().map(all::get).toList());
+  }
+
+  private static Stream<Row> versions(String store, StoredColumns right) {
+    return right
+        .relation()
+        .rows()
+        .flatMap(
+            new ContextFunction<Row, List<Row>>((change, message) -> {
+              if (message.isKnownTo(store)) {
+                return List.of();
+              }
+              Row version =
+                  Row.of(
+                      change.get(0),
+                      null,
+                      change.get(1) instanceof Row row ? right.pack(row) : null);
+              return List.of(message.isReloaded() ? version.concat(Row.of(true)) : version);
+            }),
+            RowFormat.INSTANCE);
+  }
+
+  private Row unpack(Row version, StoredColumns right) {
+    if (version.size() < right.indexes().size()) {
+      throw new RowException(
+          "the stored row of table %s lacks the column %s, and could not be read from the topic again; send the row again"
+              .formatted(
+                  table.name(), table.columnNames().get(right.indexes().get(version.size()))));
+    }
+    return right.unpack(version);
   }
 
   private Format<Row> lateFormat(String store, StoredColumns left, StoredColumns right) {
@@ -163,7 +224,10 @@ record TemporalJoinBuilder(
     Row nulls = Row.nulls(table.columns().size());
     Stream<Row> rows =
         pairs.flatMap(
-            pair -> {
+            new ContextFunction<Row, List<Row>>((pair, event) -> {
+              if (pair.get(1) == null) {
+                event.countUnmatched();
+              }
               Row joined =
                   pair.get(1) instanceof Row partner ? pair.getRow(0).concat(partner) : null;
               if (joined != null && matches.test(joined)) {
@@ -174,7 +238,7 @@ record TemporalJoinBuilder(
               }
               context.filtered().increment();
               return List.of();
-            },
+            }),
             RowFormat.INSTANCE);
     return new Relation(rows, columns, graceMs, left.window(), null);
   }

@@ -142,7 +142,7 @@ public final class TranslationContext {
   Relation translate(RelNode node, ImmutableBitSet needed) {
     List<String> outer = lineage;
     lineage = new ArrayList<>();
-    Relation relation = dispatch(node, needed);
+    Relation relation = state.withCurrentScales(dispatch(node, needed));
     outer.addAll(lineage);
     lineage = outer;
     return relation;

@@ -23,12 +23,17 @@ public final class ScriptSettings {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|m|min|h|d)");
 
   private final Map<String, ScriptPosition> positions = new HashMap<>();
+  private final ScriptDefects defects = new ScriptDefects();
   private @Nullable ZoneId zone;
   private OnPoison onError = OnPoison.STOP;
   private @Nullable Duration idleAfter;
   private @Nullable Duration forgetAfter;
 
   ScriptSettings() {}
+
+  public ScriptDefects defects() {
+    return defects;
+  }
 
   public @Nullable ZoneId zone() {
     return zone;

@@ -19,7 +19,8 @@ public final class OrderDependencyAnalyzer {
 
   /** The state signatures of the steps whose final state is the same in any order. */
   private static final Pattern COMMUTATIVE =
-      Pattern.compile("keys|(count|sum) by .*|(left |outer )?join (within|between) .*");
+      Pattern.compile(
+          "keys|table loads .*|(count|sum) by .*|(left |outer )?join (within|between) .*");
 
   private OrderDependencyAnalyzer() {}
 

@@ -84,7 +84,7 @@ public final class StateCompatibilityChecker {
   }
 
   public List<Plan.Step> steps() {
-    return List.copyOf(steps.values());
+    return Stream.concat(steps.values().stream(), hints.tableLoads().step().stream()).toList();
   }
 
   /**
@@ -135,6 +135,7 @@ public final class StateCompatibilityChecker {
                 + application);
       }
     });
+    hints.tableLoads().adopt(stored.current());
     graceListeners.forEach((store, listener) -> {
       Plan.Step first = known.get(store);
       if (first != null && !steps.containsValue(first) && isCompatible(first)) {

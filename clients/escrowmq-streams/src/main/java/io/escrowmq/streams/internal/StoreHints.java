@@ -14,9 +14,13 @@ import java.util.Set;
  *     {@link OrderDependencyAnalyzer}
  * @param preloadedTables the topics of tables that are loaded first: the messages that exist at the
  *     application's first read are processed before all stream events
+ * @param tableLoads the stores that need all messages of a table, even if a later version adds them
  */
 public record StoreHints(
-    Set<String> changelogStores, Set<String> commutativeStores, Set<String> preloadedTables) {
+    Set<String> changelogStores,
+    Set<String> commutativeStores,
+    Set<String> preloadedTables,
+    TableLoads tableLoads) {
 
   /** Implemented by every topology. */
   public interface Provider {
@@ -24,7 +28,7 @@ public record StoreHints(
   }
 
   StoreHints() {
-    this(new HashSet<>(), new HashSet<>(), new HashSet<>());
+    this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new TableLoads());
   }
 
   public static StoreHints of(Object topology) {

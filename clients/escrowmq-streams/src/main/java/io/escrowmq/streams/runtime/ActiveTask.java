@@ -44,6 +44,8 @@ final class ActiveTask {
   /** The watermarks at the time when this instance took the task. */
   private final long[] initialWatermarks;
 
+  final TableReload reload;
+
   TaskState current;
 
   private final CompiledTopology topology;
@@ -73,6 +75,7 @@ final class ActiveTask {
     long events;
     long late;
     long failed;
+    long unmatched;
     TaskRow.@Nullable Stop stop;
     String skip = "";
 
@@ -104,6 +107,7 @@ final class ActiveTask {
       copy.events = events;
       copy.late = late;
       copy.failed = failed;
+      copy.unmatched = unmatched;
       copy.stop = stop;
       copy.skip = skip;
       copy.sentResults = sentResults;
@@ -122,6 +126,7 @@ final class ActiveTask {
     this.home = brokers.get(0);
     this.committed = row;
     this.topology = topology;
+    this.reload = new TableReload(row.progress(), home, topology.loadsOf(row.name().topic()));
     this.beganEmpty = row.size().rows() == 0;
     current =
         new TaskState(
@@ -135,7 +140,8 @@ final class ActiveTask {
     current.failed = row.counts().failed();
     current.stop = row.stop().orElse(null);
     current.skip = row.skip();
-    current.sentResults = row.progress().position(sentResultsName());
+    current.unmatched = row.unmatched();
+    current.sentResults = reload.rewinds() ? 0 : row.progress().position(sentResultsName());
     if (!row.name().isPartition() && topology.awaitsTopic(row.name().topic())) {
       current.history = WatermarkHistory.of(row.progress());
     }
@@ -167,9 +173,11 @@ final class ActiveTask {
    * change the order of messages that were already processed.
    */
   private long storedPreloadEnd() {
-    return topology.isPreloaded(name().topic()) && row.counts().events() == 0
-        ? InputQueue.UNKNOWN
-        : row.progress().position(preloadEndName());
+    long stored = row.progress().position(preloadEndName());
+    if (!topology.isPreloaded(name().topic())) {
+      return stored;
+    }
+    return row.counts().events() == 0 ? InputQueue.UNKNOWN : Math.max(stored, reload.end());
   }
 
   private InputQueue sourceQueue() {
@@ -181,7 +189,9 @@ final class ActiveTask {
         name,
         brokers.stream()
             .map(broker -> new InputQueue.Source(this, broker, name))
-            .map(source -> new InputQueue(source, row.progress().position(source.key())))
+            .map(source ->
+                new InputQueue(
+                    source, reload.rewinds() ? 0 : row.progress().position(source.key())))
             .toList());
   }
 
@@ -314,6 +324,7 @@ final class ActiveTask {
       positions.compute(
           sentResultsName(),
           (name, before) -> current.sentResults == 0 ? null : current.sentResults);
+      reload.save(positions);
       long preloadEnd = sourceQueue().bounds.preloadEnd;
       if (preloadEnd > 0 && current.events > 0) {
         positions.put(preloadEndName(), preloadEnd);
@@ -331,6 +342,9 @@ final class ActiveTask {
     }
     if (current.history != null) {
       current.history.save(watermarks);
+    }
+    if (current.unmatched > 0) {
+      watermarks.put(TaskRow.UNMATCHED, current.unmatched);
     }
     DroppedEvent dropped = current.dropped;
     if (dropped != null) {

@@ -55,14 +55,16 @@ final class BrokerProgress {
       if (task.name().isPartition()) {
         partitions.add(task);
       } else {
-        sources.add(progressOf(task));
+        sources.add(progressOf(task, runnerContext.topology()));
       }
     }
   }
 
-  private SourceProgress progressOf(ReadEvents.Standing task) {
+  private SourceProgress progressOf(ReadEvents.Standing task, CompiledTopology topology) {
     TaskRow.Progress progress = task.progress();
-    boolean drained = progress.position(TaskRow.SOURCE) >= task.end();
+    boolean drained =
+        progress.position(TaskRow.SOURCE) >= task.end()
+            && !TableReload.isPending(progress, topology.loadsOf(task.name().topic()));
     long frontier =
         progress
             .watermarks()

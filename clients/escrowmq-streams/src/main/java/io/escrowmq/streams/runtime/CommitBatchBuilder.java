@@ -309,6 +309,12 @@ final class CommitBatchBuilder {
    */
   private void handleGap(InputQueue inputQueue) {
     ActiveTask task = inputQueue.source.activeTask();
+    if (inputQueue.position() < inputQueue.bounds.first
+        && inputQueue.bounds.first <= task.reload.end()) {
+      // A table is read again from its oldest retained message.
+      inputQueue.skipGap();
+      return;
+    }
     String origin = "offset " + inputQueue.position() + " of " + inputQueue.source;
     if (task.current.skip.equals(origin)) {
       task.current.skip = "";

@@ -57,6 +57,8 @@ public record CompiledTopology(
    * @param usesProperties whether the sink reads the message's tag, keys or properties
    * @param fromOldest whether the topic is read from its oldest message despite a start time
    * @param preloaded whether the messages that exist at the first read precede all events
+   * @param loads for each store that needs all messages of the topic, the load that fills the
+   *     store; see {@link TableReload}
    * @param readAhead null unless another thread may decode the bodies
    */
   public record Source(
@@ -66,6 +68,7 @@ public record CompiledTopology(
       boolean usesProperties,
       boolean fromOldest,
       boolean preloaded,
+      Map<String, Long> loads,
       @Nullable ReadAhead readAhead) {}
 
   /** A thread-safe decoder of bodies, and the receiver of its values. */
@@ -205,6 +208,11 @@ public record CompiledTopology(
   boolean isTable(String topic) {
     Source source = sources.get(topic);
     return source != null && source.isTable();
+  }
+
+  Map<String, Long> loadsOf(String topic) {
+    Source source = sources.get(topic);
+    return source == null ? Map.of() : source.loads();
   }
 
   boolean isPreloaded(String topic) {

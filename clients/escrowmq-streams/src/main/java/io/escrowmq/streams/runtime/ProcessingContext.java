@@ -38,6 +38,7 @@ public final class ProcessingContext {
   private long sourceTimeMs = ActiveTask.NO_TIME;
 
   private Lateness lateness = Lateness.ON_TIME;
+  private int unmatched;
 
   private enum Lateness {
     ON_TIME,
@@ -199,6 +200,21 @@ public final class ProcessingContext {
     lateness = drops || lateness == Lateness.DROPPED ? Lateness.DROPPED : Lateness.REDIRECTED;
   }
 
+  /** Counts an event for which a join has found no row in its table. */
+  public void countUnmatched() {
+    unmatched++;
+  }
+
+  /** Whether the input message is read for the second time, to fill a new store. */
+  public boolean isReloaded() {
+    return origin.number() < task.reload.end();
+  }
+
+  /** Whether a store has received the input message before the reload of its table. */
+  public boolean isKnownTo(String store) {
+    return task.reload.hasReceived(store, origin.number());
+  }
+
   /** Sends a result to a topic, with the event's key as the ordering key. */
   public void send(String topic, byte[] body) {
     send(topic, null, "", body);
@@ -275,7 +291,7 @@ public final class ProcessingContext {
     if (message != null) {
       task.current.sentResults = commitBatch.slice.sentResults();
     }
-    if (sourceTimeMs != ActiveTask.NO_TIME && task.current.sentResults == 0) {
+    if (sourceTimeMs != ActiveTask.NO_TIME && task.current.sentResults == 0 && !isReloaded()) {
       // Cap the watermark at the event's arrival time, so that an event with a future timestamp
       // does not close the windows of all other events.
       long arrivedMs = Math.min(arrivedMs(), commitBatch.nowMs);
@@ -286,6 +302,7 @@ public final class ProcessingContext {
       task.current.activeMs =
           Math.max(Math.min(task.current.activeMs, commitBatch.nowMs), arrivedMs);
     }
+    task.current.unmatched += unmatched;
     task.current.late += lateness == Lateness.ON_TIME ? 0 : 1;
     if (lateness == Lateness.DROPPED) {
       task.current.dropped = new ActiveTask.DroppedEvent(timeMs, commitBatch.nowMs, origin);

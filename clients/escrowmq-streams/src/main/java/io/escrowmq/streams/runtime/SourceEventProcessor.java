@@ -35,7 +35,7 @@ record SourceEventProcessor(
     boolean taken = take(inputQueue, event, origin, arrival);
     if (taken) {
       inputQueue.taken++;
-      task.current.events++;
+      task.current.events += origin.number() < task.reload.end() ? 0 : 1;
       task.current.sentResults = 0;
     }
     commitBatch.changed(task);

@@ -122,7 +122,8 @@ final class JobInstance {
   }
 
   private void run(EscrowClient client) throws InterruptedException {
-    CompiledScript script = Sql.compile(job.name(), job.script(), functions);
+    CompiledScript script =
+        Sql.compile(job.name(), job.script(), functions, job.plan().stateSignatures());
     script.defects().forEach(it -> defects.add(it.getMessage()));
     try (Streams running =
         script.topology().map(it -> startQueries(client, script, it)).orElse(null)) {

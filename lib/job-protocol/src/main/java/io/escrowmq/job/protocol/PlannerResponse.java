@@ -27,7 +27,8 @@ public sealed interface PlannerResponse {
    *
    * @param unboundedState the state stores that never delete a key
    */
-  record Compiled(JobPlan plan, List<String> unboundedState, List<String> warnings)
+  record Compiled(
+      JobPlan plan, List<String> unboundedState, List<String> warnings, PlannedChange change)
       implements PlannerResponse {}
 
   /** The topics that a script reads. */

@@ -54,6 +54,9 @@ public record TaskRow(
    */
   public static final String LATE_AT = "(late at)";
 
+  /** The name of the entry in a partition's watermarks that holds {@link #unmatched}. */
+  public static final String UNMATCHED = "(unmatched)";
+
   /** How long a dropped event is reported to operators. */
   public static final long LATE_REPORT_MS = 300_000;
 
@@ -127,7 +130,13 @@ public record TaskRow(
    *     queue
    * @param atMs when the task was parked, by the clock of the instance
    */
-  public record Stop(String step, String origin, String cause, long atMs) {}
+  public record Stop(String step, String origin, String cause, long atMs) {
+    /** Whether the task is parked because its next messages are missing from their queue. */
+    public boolean isAtGap() {
+      return origin.startsWith("offset ")
+          && cause.startsWith("java.util.NoSuchElementException: the queue begins at");
+    }
+  }
 
   /**
    * Returns the key under which {@code Progress.positions} has a partition task's offset in a
@@ -169,6 +178,11 @@ public record TaskRow(
   public TaskRow resumed(boolean skipping) {
     String origin = stop.filter(it -> skipping).map(Stop::origin).orElse("");
     return new TaskRow(name, epoch + 1, commit, progress, counts, size, Optional.empty(), origin);
+  }
+
+  /** Returns the number of events for which a join of an SQL script found no row in its table. */
+  public long unmatched() {
+    return progress.watermarks().getOrDefault(UNMATCHED, 0L);
   }
 
   public TaskRow withSize(StateSize changed) {

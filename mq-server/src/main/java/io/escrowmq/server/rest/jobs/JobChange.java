@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.jobs;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the user whose permissions the job has; the default is the caller
  * @param preview true to check the change and describe its effect without changing anything
  * @param reset true to delete the job's state and positions
+ * @param allowPartial true to accept a change whose results lack input that the job has consumed
  * @param reason the reason, which is kept in the audit log
  */
 record JobChange(
@@ -18,6 +20,7 @@ record JobChange(
     @Nullable String owner,
     @Nullable Boolean preview,
     @Nullable Boolean reset,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean allowPartial,
     @Nullable String reason) {
   boolean previews() {
     return Boolean.TRUE.equals(preview);
@@ -27,7 +30,11 @@ record JobChange(
     return Boolean.TRUE.equals(reset);
   }
 
+  boolean allowsPartial() {
+    return Boolean.TRUE.equals(allowPartial);
+  }
+
   JobChange asPreview() {
-    return new JobChange(script, from, owner, true, reset, reason);
+    return new JobChange(script, from, owner, true, reset, allowPartial, reason);
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.jobs;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.server.jobs.JobSupervisor;
@@ -98,14 +99,9 @@ final class JobChangeService {
               name,
               ScriptText.normalize(change.script()),
               revision.continued().orElse(null));
-      job =
-          revision.next(
-              name,
-              owner(change),
-              planner.call(compile, PlannerResponse.Compiled.class).plan(),
-              agreed,
-              time.nowMs());
-      validate(revision, job, planner);
+      PlannerResponse.Compiled compiled = planner.call(compile, PlannerResponse.Compiled.class);
+      job = revision.next(name, owner(change), compiled.plan(), agreed, time.nowMs());
+      validate(revision, job, compiled.change(), planner);
       // Warnings may quote the sample, and a masked sample would cause false warnings.
       BodyAccess bodies = brokers.current().authority().bodies();
       new TopicSampler(
@@ -130,14 +126,15 @@ final class JobChangeService {
     return requireNonNullElse(change.owner(), caller.current().userName());
   }
 
-  private void validate(JobRevision revision, StoredJob job, PlannerSession planner) {
+  private void validate(
+      JobRevision revision, StoredJob job, PlannedChange planned, PlannerSession planner) {
     jobs().validate(job);
     JobRequirements requirements = new JobRequirements(revision.broker(), job);
     requirements.checkPermissions(caller.current());
     requirements.checkTopics(
         brokers.lifecycle().require().settings().broker().topics().autoCreate());
     new JobGroups(revision.broker(), job.name(), revision.before()).checkAvailable(job);
-    revision.checkCompatible(job);
+    revision.checkCompatible(job, planned);
     requirements.checkDestinations(supervisor.destinations(), planner);
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.jobs;
 
+import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.rest.ApiException;
@@ -35,7 +36,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   private static final String FROM_HINT =
       "Omit --from to continue at the job's positions, or add --reset to delete its state and start again.";
   private static final String RESET_HINT =
-      "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state of the other steps, give the changed output or view a new name; its state then begins empty.";
+      "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state of the other steps, write the changed query to a new output; the query then counts from the next message.";
 
   /**
    * Returns the stored job if the new version keeps its state and offsets; empty for a new job or a
@@ -146,8 +147,9 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   }
 
   /** Throws if the new version cannot continue with the stored state and positions. */
-  void checkCompatible(StoredJob job) {
-    List<String> differences = continued().map(old -> differences(old, job)).orElse(List.of());
+  void checkCompatible(StoredJob job, PlannedChange planned) {
+    List<String> differences =
+        continued().map(old -> differences(old, job, planned)).orElse(List.of());
     if (!differences.isEmpty()) {
       throw ApiException.conflict(
           "JOB_STATE_INCOMPATIBLE",
@@ -160,9 +162,19 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
               ? FROM_HINT
               : RESET_HINT);
     }
+    List<String> gaps = new ConsumedInput(this, job).gaps(planned);
+    if (!gaps.isEmpty() && !change.allowsPartial()) {
+      throw ApiException.conflict(
+          "JOB_STATE_INCOMPATIBLE",
+          "The change needs input that job "
+              + job.name()
+              + " has already consumed: "
+              + String.join("; ", gaps),
+          "To accept results without that input, apply with --allow-partial. To compute all results again from the retained messages, apply with --reset.");
+    }
   }
 
-  private static List<String> differences(StoredJob old, StoredJob job) {
+  private static List<String> differences(StoredJob old, StoredJob job, PlannedChange planned) {
     List<String> differences = new ArrayList<>();
     if (!old.from().equalsIgnoreCase(job.from())) {
       differences.add("the job began from " + old.from() + ", not from " + job.from());
@@ -171,15 +183,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         && Collections.disjoint(old.plan().inputs(), job.plan().inputs())) {
       differences.add("the queries no longer read any of " + old.plan().inputs());
     }
-    old.plan()
-        .stateSignatures()
-        .forEach((store, signature) -> {
-          String changed = job.plan().stateSignatures().getOrDefault(store, signature);
-          if (!changed.equals(signature)) {
-            differences.add(
-                "step %s was [%s] and would be [%s]".formatted(store, signature, changed));
-          }
-        });
+    differences.addAll(planned.conflicts());
     return differences;
   }
 
@@ -203,7 +207,11 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
             .toList(),
         compiled.unboundedState(),
         waiting(job),
-        Stream.concat(compiled.warnings().stream(), warnings(job).stream())
+        Stream.of(
+                compiled.warnings(),
+                warnings(job),
+                new ConsumedInput(this, job).warnings(compiled.change()))
+            .flatMap(List::stream)
             .map(OwnCommand::in)
             .toList(),
         job.plan().deliveryEpochs());

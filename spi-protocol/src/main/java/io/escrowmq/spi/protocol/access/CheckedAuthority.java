@@ -38,6 +38,11 @@ record CheckedAuthority(Authority authority, PermissionChecker permissionChecker
     }
   }
 
+  @Override
+  public boolean allows(Need need) {
+    return permissionChecker.allows(need);
+  }
+
   @Deprecated
   @Override
   public void requireSuperUser() {

@@ -35,6 +35,11 @@ public interface Authority {
    */
   default void require(Need... needs) {}
 
+  /** Whether {@link #require} would pass. A missing permission is not recorded as a refusal. */
+  default boolean allows(Need need) {
+    return true;
+  }
+
   /**
    * Like {@link #require}, but checks that the caller is a super user.
    *

@@ -68,11 +68,27 @@ public final class SqlCommand extends ParentCommand {
         description = "Delete the job's state and positions; results may be produced again")
     boolean reset;
 
+    @Option(
+        names = "--allow-partial",
+        description = "Accept a change whose results lack input that the job has already consumed")
+    @Nullable Boolean allowPartial;
+
     @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 
     Map<String, Object> body(String script, boolean onlyPreview) {
       return RestFields.of(
-          "script", script, "from", from, "owner", owner, "preview", onlyPreview, "reset", reset);
+          "script",
+          script,
+          "from",
+          from,
+          "owner",
+          owner,
+          "preview",
+          onlyPreview,
+          "reset",
+          reset,
+          "allowPartial",
+          allowPartial);
     }
   }
 
@@ -252,6 +268,12 @@ public final class SqlCommand extends ParentCommand {
           out,
           "late rows",
           job.path("late") + ", in the topic " + name + "-late; " + TrialPrinter.LATE_HINT);
+    }
+    if (job.path("unmatched").asLong(0) > 0) {
+      printField(
+          out,
+          "unmatched rows",
+          job.path("unmatched") + ", for which a join found no row in its table");
     }
     for (JsonNode delivery : job.path("deliveries")) {
       delivery

@@ -1,6 +1,7 @@
 package io.escrowmq.job.worker.planner;
 
 import io.escrowmq.job.protocol.JsonLines;
+import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.job.worker.delivery.DatabaseSink;
@@ -14,6 +15,7 @@ import io.escrowmq.sql.Sql;
 import io.escrowmq.sql.SqlFunction;
 import io.escrowmq.sql.SqlOutput;
 import io.escrowmq.sql.SqlScriptException;
+import io.escrowmq.sql.SqlStateChange;
 import io.escrowmq.sql.SqlTrial;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -113,8 +115,13 @@ public final class ScriptPlanner {
   }
 
   private PlannerResponse compile(PlannerRequest.Compile request) {
-    CompiledScript script = Sql.compile(request.job(), request.script(), functions);
     StoredJob continued = request.continued();
+    CompiledScript script =
+        Sql.compile(
+            request.job(),
+            request.script(),
+            functions,
+            continued == null ? Map.of() : continued.plan().stateSignatures());
     // The stored script is accepted again, so that an interrupted change can be completed.
     if (!script.defects().isEmpty()
         && (continued == null || !continued.script().equals(request.script()))) {
@@ -131,7 +138,19 @@ public final class ScriptPlanner {
         new JobPlan(
             script.inputTopics(), script.outputTopics(), deliveries, script.stateSignatures()),
         script.unboundedState(),
-        warnings);
+        warnings,
+        planned(script.stateChange()));
+  }
+
+  private static PlannedChange planned(SqlStateChange change) {
+    return new PlannedChange(
+        change.conflicts(),
+        change.emptySteps().stream()
+            .map(it -> new PlannedChange.EmptyStep(it.name(), it.input(), it.output()))
+            .toList(),
+        change.loadedTopics(),
+        change.versionedTopics(),
+        change.replacedJoins());
   }
 
   private static JobDelivery delivery(SqlOutput output) {
