@@ -33,8 +33,9 @@ import org.springframework.security.ldap.authentication.BindAuthenticator;
 import org.springframework.security.ldap.search.FilterBasedLdapUserSearch;
 
 /**
- * Checks a password against the LDAP directory: finds the person's entry, binds as that entry, and
- * reads the entry's name and groups. Every operation has its own connection. Thread-safe.
+ * Checks a password against one server of the LDAP directory: finds the person's entry, binds as
+ * that entry, and reads the entry's name and groups. Every operation has its own connection.
+ * Thread-safe.
  */
 final class LdapDirectory {
 
@@ -55,7 +56,7 @@ final class LdapDirectory {
   private final LdapTemplate searches;
   private final List<String> nameAttributes;
 
-  LdapDirectory(LdapSettings settings, ProviderMonitor monitor) {
+  LdapDirectory(LdapSettings settings, String url, ProviderMonitor monitor) {
     this.settings = settings;
     this.monitor = monitor;
     this.roles = new RoleMapper(LdapSettings.PREFIX, settings.roles(), LdapDirectory::comparable);
@@ -67,7 +68,7 @@ final class LdapDirectory {
     String nameAttribute = or(settings.nameAttribute(), "");
     this.nameAttributes =
         nameAttribute.isEmpty() ? List.of(ACCOUNT_NAME, UID) : List.of(nameAttribute);
-    LdapContextSource connections = connections(settings, sockets);
+    LdapContextSource connections = connections(settings, url, sockets);
     FilterBasedLdapUserSearch people =
         new FilterBasedLdapUserSearch(
             or(settings.userBase(), ""),
@@ -85,16 +86,17 @@ final class LdapDirectory {
     searches.setIgnorePartialResultException(true);
   }
 
-  private static LdapContextSource connections(LdapSettings settings, LdapSocketFactory sockets) {
+  private static LdapContextSource connections(
+      LdapSettings settings, String url, LdapSocketFactory sockets) {
     String timeoutMs = Long.toString(settings.timeout().toMillis());
     Map<String, Object> environment = new HashMap<>();
     environment.put("com.sun.jndi.ldap.connect.timeout", timeoutMs);
     environment.put("com.sun.jndi.ldap.read.timeout", timeoutMs);
-    if (settings.urls().getFirst().startsWith("ldaps:")) {
+    if (url.startsWith("ldaps:")) {
       environment.put("java.naming.ldap.factory.socket", LdapSocketFactory.class.getName());
     }
     LdapContextSource connections = new LdapContextSource();
-    connections.setUrls(settings.urls().toArray(String[]::new));
+    connections.setUrl(url);
     connections.setBaseEnvironmentProperties(environment);
     // Set an authentication source even without a bind DN. Otherwise, anonymous searches would skip
     // StartTLS.
@@ -112,7 +114,8 @@ final class LdapDirectory {
   /**
    * Returns the person's principal, or empty if the name or the password is wrong.
    *
-   * @throws io.escrowmq.server.rest.ApiException if the person has no role, or the directory fails
+   * @throws io.escrowmq.server.rest.ApiException if the person has no role, or a setting is wrong
+   * @throws NamingException if this server fails
    */
   Optional<Principal> authenticate(String name, String password) {
     try {
@@ -125,8 +128,6 @@ final class LdapDirectory {
       throw monitor.failed("The directory has no entry user-base or group-base", e);
     } catch (IncorrectResultSizeDataAccessException e) {
       throw monitor.failed("user-filter finds several entries for one name", e);
-    } catch (NamingException e) {
-      throw monitor.failed("Check url, tls-authority and the filters", e);
     }
   }
 

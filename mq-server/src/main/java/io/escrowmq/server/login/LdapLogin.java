@@ -11,14 +11,17 @@ import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.springframework.http.HttpStatus;
+import org.springframework.ldap.NamingException;
 
 /**
  * Authenticates operators by their passwords in an LDAP directory. An accepted password is
@@ -32,7 +35,7 @@ public final class LdapLogin {
   private static final int MAX_REMEMBERED_LOGINS = 2_000;
   private static final int SALT_BYTES = 32;
 
-  private final LdapDirectory directory;
+  private final List<LdapDirectory> servers;
   private final ProviderMonitor monitor;
   private final Duration recheckInterval;
   private final Duration timeout;
@@ -43,11 +46,15 @@ public final class LdapLogin {
   /** The accepted logins, keyed by the hash of name and password, oldest first. */
   private final Map<String, CheckedLogin> remembered = new LinkedHashMap<>();
 
+  /** The index of the server that responded last. */
+  private volatile int preferredServer;
+
   private record CheckedLogin(Principal person, long atNanos) {}
 
   LdapLogin(
       LdapSettings settings, ProviderMonitor monitor, TimeSource time, RandomBytesSource random) {
-    this.directory = new LdapDirectory(settings, monitor);
+    this.servers =
+        settings.urls().stream().map(url -> new LdapDirectory(settings, url, monitor)).toList();
     this.monitor = monitor;
     this.recheckInterval = settings.recheckInterval();
     this.timeout = settings.timeout();
@@ -61,16 +68,22 @@ public final class LdapLogin {
    * a Windows domain ({@code BANK\ann}). Returns empty if the name is not a valid account name.
    */
   public static Optional<BasicLogin> normalized(BasicLogin typed) {
-    String account = ExternalNames.account(typed.name());
-    return ExternalNames.of(account.substring(account.lastIndexOf('\\') + 1))
+    return ExternalNames.of(account(typed))
         .filter(name -> !name.contains(":")) // HTTP Basic could not forward such a name
         .map(name -> new BasicLogin(name, typed.secret()));
+  }
+
+  /** Returns the name to search for. It keeps its case: directories have their own case rules. */
+  private static String account(BasicLogin typed) {
+    String name = ExternalNames.account(typed.name());
+    return Normalizer.normalize(name.substring(name.lastIndexOf('\\') + 1), Normalizer.Form.NFKC)
+        .strip();
   }
 
   /**
    * Returns the person's principal, or empty if the name or the password is wrong. Blocks.
    *
-   * @param login a result of {@link #normalized}
+   * @param login the typed login, for which {@link #normalized} has a result
    * @throws ApiException if the person has no role (403), or the directory fails (503)
    */
   public Optional<Principal> authenticate(BasicLogin login) {
@@ -82,10 +95,10 @@ public final class LdapLogin {
         || password.length() > User.MAX_SECRET_LENGTH) {
       return Optional.empty();
     }
-    String key = LoginTokenEncoder.sha256(salt + login.name() + "\n" + password);
+    String key = LoginTokenEncoder.sha256(salt + account(login) + "\n" + password);
     return recall(key)
         .or(() -> {
-          Optional<Principal> person = check(ExternalNames.account(login.name()), password);
+          Optional<Principal> person = check(account(login), password);
           person.ifPresent(accepted -> remember(key, accepted));
           return person;
         });
@@ -96,7 +109,9 @@ public final class LdapLogin {
    * {@link #authenticate} again.
    */
   public SessionCredentials credentials(BasicLogin login) {
-    String header = BasicLogin.header(login.name(), new Secret(login.secret().orElse("")));
+    String header =
+        BasicLogin.header(
+            ExternalNames.PREFIX + account(login), new Secret(login.secret().orElse("")));
     return () ->
         new SessionCredentials.Verified(
             authenticate(login)
@@ -121,9 +136,27 @@ public final class LdapLogin {
       throw monitor.failed("A login was interrupted", e);
     }
     try {
-      return directory.authenticate(account, password);
+      return checkOnAnyServer(account, password);
     } finally {
       checks.release();
+    }
+  }
+
+  /** Tries the whole login on each server. JNDI's own failover covers only connecting. */
+  private Optional<Principal> checkOnAnyServer(String account, String password) {
+    int first = preferredServer;
+    for (int attempt = 1; ; attempt++) {
+      int index = (first + attempt - 1) % servers.size();
+      try {
+        Optional<Principal> person = servers.get(index).authenticate(account, password);
+        preferredServer = index;
+        return person;
+      } catch (NamingException e) {
+        if (attempt == servers.size()) {
+          throw monitor.failed("Check url, tls-authority and the filters", e);
+        }
+        monitor.failedOver();
+      }
     }
   }
 

@@ -25,14 +25,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.converter.FormHttpMessageConverter;
-import org.springframework.security.oauth2.client.http.OAuth2ErrorResponseErrorHandler;
+import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.security.oauth2.client.registration.ClientRegistration;
 import org.springframework.security.oauth2.client.registration.ClientRegistrations;
 import org.springframework.security.oauth2.core.ClientAuthenticationMethod;
+import org.springframework.security.oauth2.core.OAuth2AuthorizationException;
+import org.springframework.security.oauth2.core.OAuth2Error;
+import org.springframework.security.oauth2.core.OAuth2ErrorCodes;
 import org.springframework.security.oauth2.core.OAuth2TokenValidatorResult;
 import org.springframework.security.oauth2.core.http.converter.OAuth2AccessTokenResponseHttpMessageConverter;
+import org.springframework.security.oauth2.core.http.converter.OAuth2ErrorHttpMessageConverter;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.web.client.RestClient;
@@ -86,8 +93,27 @@ final class OidcProvider {
               converters.addCustomConverter(new FormHttpMessageConverter());
               converters.addCustomConverter(new OAuth2AccessTokenResponseHttpMessageConverter());
             })
-            .defaultStatusHandler(new OAuth2ErrorResponseErrorHandler())
+            .defaultStatusHandler(
+                HttpStatusCode::isError,
+                (_, response) -> {
+                  throw new OAuth2AuthorizationException(tokenError(response));
+                })
             .build();
+  }
+
+  /** Reads the error of a token request. Spring's handler reads only responses with status 400. */
+  private static OAuth2Error tokenError(ClientHttpResponse response) throws IOException {
+    HttpStatusCode status = response.getStatusCode();
+    if (status.is5xxServerError()
+        || status.isSameCodeAs(HttpStatus.TOO_MANY_REQUESTS)
+        || status.isSameCodeAs(HttpStatus.REQUEST_TIMEOUT)) {
+      return new OAuth2Error(OAuth2ErrorCodes.TEMPORARILY_UNAVAILABLE, "HTTP " + status, null);
+    }
+    try {
+      return new OAuth2ErrorHttpMessageConverter().read(OAuth2Error.class, response);
+    } catch (HttpMessageNotReadableException _) {
+      return new OAuth2Error("HTTP " + status.value(), "the body is not an OAuth error", null);
+    }
   }
 
   /** Returns the HTTP client for token requests. */

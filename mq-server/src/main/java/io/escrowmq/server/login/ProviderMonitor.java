@@ -75,6 +75,11 @@ final class ProviderMonitor {
         "Try again later, or log in as a local user. The server's log has the cause.");
   }
 
+  /** Counts a failed call that is repeated on another server, and so is not an outage. */
+  synchronized void failedOver() {
+    failures++;
+  }
+
   synchronized void record(String step, Exception cause) {
     failures++;
     outage =

@@ -145,9 +145,7 @@ record RestAuthenticator(
     Principal user = user(typed, request, response, authority);
     SessionCookie.of(request).ifPresent(sessions::end);
     return user.isExternal()
-        ? sessions.open(
-            user,
-            providers.ldap().orElseThrow().credentials(LdapLogin.normalized(typed).orElseThrow()))
+        ? sessions.open(user, providers.ldap().orElseThrow().credentials(typed))
         : sessions.open(user, new Secret(typed.secret().orElseThrow()));
   }
 
@@ -180,7 +178,7 @@ record RestAuthenticator(
     Optional<Principal> user =
         external.isPresent()
             ? audit.recordingRefusal(
-                request, () -> providers.ldap().orElseThrow().authenticate(login))
+                request, () -> providers.ldap().orElseThrow().authenticate(typed))
             : login.user(authority);
     logins.recordAttempt(request, login, user.isPresent());
     return user.orElseThrow(() -> {

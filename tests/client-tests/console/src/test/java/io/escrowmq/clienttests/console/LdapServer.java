@@ -31,6 +31,7 @@ final class LdapServer implements AutoCloseable {
   private final InMemoryDirectoryServer server;
   private final TcpGate gate;
   private final List<String> binds = new CopyOnWriteArrayList<>();
+  private final List<String> filters = new CopyOnWriteArrayList<>();
 
   /** Serves {@code ldaps://}, or else {@code ldap://} with StartTLS. */
   LdapServer(PrivateAuthority authority, boolean ldaps) throws Exception {
@@ -60,6 +61,11 @@ final class LdapServer implements AutoCloseable {
   /** Returns the names of all attempted binds. */
   List<String> binds() {
     return List.copyOf(binds);
+  }
+
+  /** Returns the filters of all searches at the root. */
+  List<String> filters() {
+    return List.copyOf(filters);
   }
 
   static String dn(String account) {
@@ -106,6 +112,7 @@ final class LdapServer implements AutoCloseable {
     @Override
     public void processSearchResult(InMemoryInterceptedSearchResult result) {
       if (result.getRequest().getBaseDN().equalsIgnoreCase(BASE)) {
+        filters.add(result.getRequest().getFilter().toString());
         String[] urls = {"ldap://localhost:" + gate.port() + "/DC=DomainDnsZones," + BASE};
         try {
           result.sendSearchReference(new SearchResultReference(urls, new Control[0]));

@@ -246,6 +246,27 @@ final class LoginClusterIT {
   }
 
   @Test
+  void aServerThatHangsBeforeStartTlsDelaysOnlyOneLogin() throws Exception {
+    try (LdapServer working = new LdapServer(authority, false);
+        TcpGate hanging = new TcpGate(working.gate().port())) {
+      working.addPerson("ann");
+      working.addGroup(OPERATORS, "ann");
+      hanging.set(TcpGate.State.SILENT);
+      String urls =
+          "ldap://localhost:" + hanging.port() + ",ldap://localhost:" + working.gate().port();
+      var changes = Map.of("ldap.url", urls, "ldap.start-tls", "true", "ldap.timeout", "3s");
+      try (ServerProcess server = server("failover", changes, List.of())) {
+        RestUser ann = RestUser.basic(server.http(), "ann", password("ann"));
+        ann.get(200, "/session");
+        RestUser.basic(server.http(), "ann", "wrong").get(401, "/session");
+
+        assertThat(ann.get(200, "/actuator/prometheus"))
+            .contains("escrowmq_rest_ldap_failures_total 1.0");
+      }
+    }
+  }
+
+  @Test
   void wrongSettingsAreNamedInTheLog() throws Exception {
     assertBothFail(
         "settings",

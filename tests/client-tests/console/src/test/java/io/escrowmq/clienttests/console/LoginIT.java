@@ -5,6 +5,8 @@ import static io.escrowmq.clienttests.console.LdapServer.VIEWERS;
 import static io.escrowmq.clienttests.console.LdapServer.password;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.oauth2.sdk.ErrorObject;
+import com.nimbusds.oauth2.sdk.OAuth2Error;
 import io.escrowmq.server.process.ServerProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
 
 /**
@@ -246,20 +250,11 @@ final class LoginIT {
   @Test
   void aCodeIsAcceptedOnceAndOnlyFromTheClientThatStarted() throws Exception {
     provider.setAccount("gil", "viewer");
-    String redirect = "'redirectUri':'" + server.http() + "/console/'";
     RestUser starter = new RestUser(server.http());
-    String url =
-        RestUser.field(
-            starter.send(200, "POST", "/session/oidc/start", "{" + redirect + "}"), "url");
-    assertThat(url).contains("code_challenge_method=S256", "nonce=");
-    URI back;
-    try (HttpClient browser = HttpClient.newHttpClient()) {
-      back = RestUser.signIn(browser, url);
-    }
-    String finish =
-        "{" + redirect + ",'" + back.getQuery().replace("=", "':'").replace("&", "','") + "'}";
+    String finish = signInAtProvider(starter);
+
     RestUser other = new RestUser(server.http());
-    other.send(200, "POST", "/session/oidc/start", "{" + redirect + "}");
+    other.send(200, "POST", "/session/oidc/start", "{" + redirect() + "}");
     assertThat(other.send(401, "POST", "/session/oidc/finish", finish)).contains("LOGIN_FAILED");
     assertThat(starter.send(200, "POST", "/session/oidc/finish", finish)).contains("sso/gil");
     starter.send(401, "POST", "/session/oidc/finish", finish);
@@ -269,6 +264,75 @@ final class LoginIT {
     set(TcpGate.State.OPEN);
     provider.disableAccount();
     assertThat(starter.get(401, "/topics")).contains("SESSION_ENDED", "provider has ended");
+  }
+
+  @Test
+  void aRefreshNamesTheScopesUnlessTheProviderRefusesThem() throws Exception {
+    RestUser session = openIdSession("operator");
+
+    provider.setAccount("gil", "viewer");
+    provider.failRequests(
+        request -> request.getScope() == null ? OAuth2Error.INVALID_REQUEST : null);
+    assertThat(session.get(200, "/session")).doesNotContain("OPERATE");
+
+    provider.setAccount("gil", "settler");
+    provider.failRequests(request -> request.getScope() == null ? null : OAuth2Error.INVALID_SCOPE);
+    assertThat(session.get(200, "/session")).contains("SETTLE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, invalid_request, 401",
+    "400, invalid_scope, 401",
+    "400, interaction_required, 401",
+    "401, invalid_client, 401",
+    "400, , 401",
+    "404, , 401",
+    "400, temporarily_unavailable, 200",
+    "429, , 200",
+    "502, , 200"
+  })
+  void onlyAnOutageKeepsASession(int providerStatus, String code, int status) throws Exception {
+    RestUser session = openIdSession("viewer");
+
+    provider.failRequests(request -> new ErrorObject(code, null, providerStatus));
+    session.get(status, "/session");
+
+    provider.setAccount("gil", "viewer");
+    session.get(status, "/session");
+  }
+
+  @Test
+  void theDirectoryIsSearchedForTheTypedName() throws Exception {
+    directory.addPerson("İlker", VIEWERS);
+
+    RestUser.session(server.http(), "BANK\\\\İlker", password("İlker")).get(200, "/topics");
+
+    assertThat(directory.filters()).last().asString().contains("sAMAccountName=\\c4\\b0lker");
+  }
+
+  private static RestUser openIdSession(String role) throws Exception {
+    provider.setAccount("gil", role);
+    RestUser session = new RestUser(server.http());
+    session.send(200, "POST", "/session/oidc/finish", signInAtProvider(session));
+    return session;
+  }
+
+  /** Starts a login, and returns the body of the request that finishes it. */
+  private static String signInAtProvider(RestUser starter) throws Exception {
+    String url =
+        RestUser.field(
+            starter.send(200, "POST", "/session/oidc/start", "{" + redirect() + "}"), "url");
+    assertThat(url).contains("code_challenge_method=S256", "nonce=");
+    URI back;
+    try (HttpClient browser = HttpClient.newHttpClient()) {
+      back = RestUser.signIn(browser, url);
+    }
+    return "{" + redirect() + ",'" + back.getQuery().replace("=", "':'").replace("&", "','") + "'}";
+  }
+
+  private static String redirect() {
+    return "'redirectUri':'" + server.http() + "/console/'";
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.escrowmq.clienttests.console;
 
+import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.OAuth2Error;
 import com.nimbusds.oauth2.sdk.TokenRequest;
 import java.io.IOException;
@@ -12,14 +13,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import no.nav.security.mock.oauth2.MockOAuth2Server;
 import no.nav.security.mock.oauth2.OAuth2Config;
 import no.nav.security.mock.oauth2.OAuth2Exception;
 import no.nav.security.mock.oauth2.http.MockWebServerWrapper;
+import no.nav.security.mock.oauth2.http.OAuth2HttpRequest;
+import no.nav.security.mock.oauth2.http.OAuth2HttpResponse;
+import no.nav.security.mock.oauth2.http.Route;
 import no.nav.security.mock.oauth2.http.Ssl;
 import no.nav.security.mock.oauth2.http.SslKeystore;
 import no.nav.security.mock.oauth2.token.OAuth2TokenCallback;
 import no.nav.security.mock.oauth2.token.OAuth2TokenProvider;
+import okhttp3.Headers;
 
 /**
  * The OpenID provider mock-oauth2-server, with claims in the form of Keycloak's. The provider
@@ -40,6 +46,8 @@ final class OpenIdServer implements AutoCloseable {
   private volatile Map<String, Object> account = Map.of();
   private volatile List<String> audience = List.of("account", CLIENT);
 
+  private volatile Function<TokenRequest, ErrorObject> errors = request -> null;
+
   /** Serves HTTPS if there is an authority. */
   OpenIdServer(Path folder, PrivateAuthority authority) throws IOException {
     // The provider's own page loads fonts from another site.
@@ -57,7 +65,8 @@ final class OpenIdServer implements AutoCloseable {
                 true,
                 tokens,
                 Set.of(new CurrentAccount()),
-                new MockWebServerWrapper(tls)));
+                new MockWebServerWrapper(tls)),
+            new FailingRoute());
     server.start(InetAddress.getLoopbackAddress(), 0);
     gate = new TcpGate(server.baseUrl().port());
     issuer = (tls == null ? "http" : "https") + "://localhost:" + gate.port() + "/" + REALM;
@@ -74,6 +83,7 @@ final class OpenIdServer implements AutoCloseable {
   /** Sets the name and the roles in the tokens of all further logins and refreshes. */
   void setAccount(String name, String... roles) {
     account = claims(name, roles);
+    errors = request -> null;
     audience = List.of("account", CLIENT);
   }
 
@@ -88,6 +98,14 @@ final class OpenIdServer implements AutoCloseable {
     Map<String, Object> expired = new HashMap<>(account);
     expired.putAll(Map.of("iat", past - 60, "nbf", past - 60, "exp", past));
     account = expired;
+  }
+
+  /**
+   * Fails each token request for which the function returns an error, until the next {@link
+   * #setAccount}.
+   */
+  void failRequests(Function<TokenRequest, ErrorObject> errorOrNull) {
+    errors = errorOrNull;
   }
 
   /** Makes the provider refuse codes and refresh tokens. */
@@ -125,6 +143,27 @@ final class OpenIdServer implements AutoCloseable {
   public void close() throws IOException {
     gate.close();
     server.shutdown();
+  }
+
+  /** Responds before the provider uses up the refresh token. */
+  private final class FailingRoute implements Route {
+
+    @Override
+    public boolean match(OAuth2HttpRequest request) {
+      return request.getUrl().encodedPath().endsWith("/token") && error(request) != null;
+    }
+
+    @Override
+    public OAuth2HttpResponse invoke(OAuth2HttpRequest request) {
+      ErrorObject error = error(request);
+      String body = error.getCode() == null ? "<h1>Error</h1>" : error.toJSONObject().toString();
+      return new OAuth2HttpResponse(
+          Headers.of("Content-Type", "application/json"), error.getHTTPStatusCode(), body, null);
+    }
+
+    private ErrorObject error(OAuth2HttpRequest request) {
+      return errors.apply(request.asNimbusTokenRequest());
+    }
   }
 
   private final class CurrentAccount implements OAuth2TokenCallback {
