@@ -12,6 +12,9 @@
 {{- end }}
 
 {{- define "escrowmq.check.mode" }}
+{{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
+enabled is false, which takes effect only as the condition of a dependency. Add "condition: escrowmq.enabled" to the parent chart, or remove the value.
+{{- end }}
 {{- $replicas := include "escrowmq.replicas" . | int }}
 {{- $shards := include "escrowmq.shards" . | int }}
 {{- with .Values }}
@@ -214,5 +217,10 @@ escrowmq.storage.type is {{ $value }}, but the mode single has commitlog or rock
 {{- $before := dig "metadata" "annotations" "escrowmq.io/layout" "" $running }}
 {{- if and $before (ne $before (include "escrowmq.layout" .)) (dig "spec" "replicas" 0 $running) }}
 The servers run with {{ $before }}, which a rolling update cannot change to {{ include "escrowmq.layout" . }}. Keep the values, or see "Change the size" in docs/operating/kubernetes.md.
+{{- end }}
+{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (include "escrowmq.name" .) | dig "data" "escrowmq.yaml" "{}" | fromYaml }}
+{{- $shards := get $settings "escrowmq.cluster.shards" | int }}
+{{- if and (lt (include "escrowmq.shards" . | int) $shards) (dig "spec" "replicas" 0 $running) }}
+The servers run with {{ $shards }} shards, and refuse to start with fewer. Set shards to at least {{ $shards }}.
 {{- end }}
 {{- end }}

@@ -62,7 +62,7 @@ final class HelmChartIT {
           + "metrics.serviceMonitor.enabled=true,metrics.serviceMonitor.existingSecret=look,"
           + "metrics.prometheusRule.enabled=true,image.pullSecrets[0]=pull,nodeSelector.disk=ssd,"
           + "networkPolicy.egress.enabled=true,networkPolicy.egress.rules[0].ports[0].port=5432,"
-          + "commonLabels.team=payments,extraSecrets[0]=ldap.bank,emptyDirSizeLimit=1Gi";
+          + "enabled=true,commonLabels.team=payments,extraSecrets[0]=ldap.bank,emptyDirSizeLimit=1Gi";
 
   private final List<ChartPod> pods = new ArrayList<>();
   @TempDir private Path directory;
@@ -126,6 +126,7 @@ final class HelmChartIT {
           single     | persistence.sise=1Gi                  | sise
           single     | replicas=3                            | set mode to replicated or database
           single     | tls.existingSecret=                   | set allowInsecure for a trial
+          single     | enabled=false                         | condition: escrowmq.enabled
           single     | heap=2g                               | Lower heap, or raise the limit
           single     | extraEnv[0].name=ESCROWMQ_GRPC_PORT   | is determined by the chart
           single     | ldap.existingSecret=directory         | settings has no escrowmq.security.ldap.url
@@ -140,6 +141,24 @@ final class HelmChartIT {
     Commands.Run run = template(mode, values);
     assertThat(run.code()).isOne();
     assertThat(run.printed()).contains(remedy);
+  }
+
+  @Test
+  void refusesFewerShardsThanTheServersHave() throws Exception {
+    try (KubernetesApiMock api = new KubernetesApiMock(render("database", "shards=5"))) {
+      String[] connected = {
+        "--dry-run=server",
+        "--is-upgrade",
+        "--disable-openapi-validation",
+        "--kubeconfig",
+        api.writeConfig(directory).toString()
+      };
+
+      assertThat(template("database", "shards=4", connected).printed())
+          .contains("Set shards to at least 5");
+      Commands.Run more = template("database", "shards=6", connected);
+      assertThat(more.code()).as(more.printed()).isZero();
+    }
   }
 
   @Test
@@ -371,19 +390,13 @@ final class HelmChartIT {
     return objects;
   }
 
-  private Commands.Run template(String mode, String values) throws Exception {
+  private Commands.Run template(String mode, String values, String... options) throws Exception {
+    String chart = directory.resolve("chart.tgz").toString();
+    List<String> command = new ArrayList<>(List.of("helm", "template", "escrowmq", chart));
+    command.addAll(List.of("-n", "bank", "-f", example(mode), "--set", values));
+    command.addAll(List.of(options));
     return Commands.run(
-        Map.of(),
-        "helm",
-        "template",
-        "escrowmq",
-        directory.resolve("chart.tgz").toString(),
-        "-n",
-        "bank",
-        "-f",
-        example(mode),
-        "--set",
-        values);
+        Map.of("KUBECACHEDIR", directory.toString()), command.toArray(String[]::new));
   }
 
   private static JsonNode find(ArrayNode objects, String kind) {
