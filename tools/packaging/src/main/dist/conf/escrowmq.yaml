@@ -560,7 +560,7 @@
 
 # ---- security ldap ----
 
-# Directory with whose passwords operators log in, for example ldaps://ldap.bank.example. Several servers, separated by commas, are tried in order, beginning with the one that responded last. Default: none.
+# Directory with whose passwords operators log in, for example ldaps://ldap.bank.example. Several servers, separated by commas, are tried in order. Default: none.
 #escrowmq.security.ldap.url:
 # Switches connections to ldap:// URLs to TLS before anything else is sent.
 #escrowmq.security.ldap.start-tls: false

@@ -1,6 +1,7 @@
 package io.escrowmq.server.jobs;
 
 import io.escrowmq.server.settings.JobSettings;
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -68,14 +69,28 @@ record ChildLauncher(JobSettings settings) {
     return command;
   }
 
+  /**
+   * Returns the server's jar as the class path names it. The code source is only the fallback: with
+   * an AOT cache, it names the folder in which the cache was created, even after a copy or a move.
+   */
+  static Path serverJar(Path codeSource, String classPath) throws IOException {
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      if (entry.endsWith(".jar") && Path.of(entry).endsWith(codeSource.getFileName())) {
+        return Path.of(entry).toRealPath();
+      }
+    }
+    return codeSource;
+  }
+
   private static Path workerJar() throws IOException {
-    Path server;
+    Path codeSource;
     try {
-      server =
+      codeSource =
           Path.of(ChildLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException | RuntimeException e) {
       throw new IOException("the server's own jar cannot be located", e);
     }
+    Path server = serverJar(codeSource, System.getProperty("java.class.path"));
     return WORKER_JARS.stream()
         .map(server::resolveSibling)
         .map(Path::normalize)

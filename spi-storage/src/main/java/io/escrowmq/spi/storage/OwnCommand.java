@@ -1,9 +1,8 @@
 package io.escrowmq.spi.storage;
 
-import java.net.URI;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.util.Optional;
 
 /**
@@ -24,17 +23,17 @@ public final class OwnCommand {
   private OwnCommand() {}
 
   /**
-   * Returns the path of the command if this code runs from an installation. An installation has
-   * this library in {@code lib/lib}, and the command in {@code bin}.
+   * Returns the path of the command if this code runs from an installation. An installation has the
+   * program's jar in {@code lib}, and the command in {@code bin}. A class's code source would name
+   * the folder in which the AOT cache was created.
    */
   private static Optional<String> installed() {
-    CodeSource source = OwnCommand.class.getProtectionDomain().getCodeSource();
-    if (source == null
-        || source.getLocation() == null
-        || !source.getLocation().getPath().endsWith(".jar")) {
+    String jar = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
+    if (!jar.endsWith(".jar")) {
       return Optional.empty();
     }
-    Path command = Path.of(URI.create(source.getLocation().toString())).resolve("../../../bin/mq");
+
+    Path command = Path.of(jar).toAbsolutePath().resolve("../../bin/mq");
     return Optional.of(command.normalize()).filter(Files::isExecutable).map(Path::toString);
   }
 

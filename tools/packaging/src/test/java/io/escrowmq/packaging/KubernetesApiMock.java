@@ -1,8 +1,8 @@
 package io.escrowmq.packaging;
 
-import java.net.InetAddress;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
