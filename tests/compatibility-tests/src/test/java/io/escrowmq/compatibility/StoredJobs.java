@@ -81,7 +81,20 @@ record StoredJobs(ServerProcess server, ServerClients clients) implements Stored
     clients.ask("POST", JOB + "/start", "");
     send(row("sales", 4, 20), row("sales", 0, 9_000), row("rates", 0, 9_000));
     RESULTS.forEach(this::awaitResults);
+    verifyChange(job.path("script").asString());
     clients.ask("POST", JOB + "/stop", "");
+  }
+
+  /** The stored total gets a further aggregate, and a new join reads the rates again. */
+  private void verifyChange(String script) throws Exception {
+    clients.createTopic("sql_added");
+    String changed =
+        script.replace("sql_total SELECT shop,", "sql_total SELECT shop, MAX(-n) AS added,")
+            + "INSERT INTO sql_added SELECT s.n + r.n AS n FROM sold s JOIN rates FOR SYSTEM_TIME AS OF s.ts AS r ON r.shop = s.shop;";
+    clients.ask("PUT", JOB, new JsonMapper().writeValueAsString(Map.of("script", changed)));
+    send(row("sales", 8, 8_999), row("sales", 0, 9_900), row("rates", 0, 9_900));
+    awaitResults("sql_total", List.of(1, 3, 7, 15));
+    awaitResults("sql_added", List.of(18));
   }
 
   private void awaitResults(String topic, List<Integer> expected) {

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Streams;
@@ -19,11 +21,14 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -196,6 +201,88 @@ final class SqlJobsIT {
     server.awaitBodies("shops", "{'shop':'b'}");
   }
 
+  @Test
+  void aChangeThatLacksConsumedInputSaysSo() throws Exception {
+    String script =
+        """
+        CREATE TABLE sales (k STRING, n DECIMAL(6,1), ts TIMESTAMP(3) METADATA FROM 'arrived', WATERMARK FOR ts AS ts);
+        CREATE TABLE taxes (k STRING, ts TIMESTAMP(3), WATERMARK FOR ts AS ts, PRIMARY KEY (k) NOT ENFORCED);
+        CREATE VIEW summed AS SELECT SUM(n) AS n FROM sales;
+        INSERT INTO turnover SELECT * FROM summed;
+        INSERT INTO taxed SELECT s.k FROM sales s JOIN taxes FOR SYSTEM_TIME AS OF s.ts AS t ON t.k = s.k;
+        """;
+    server.admin("topic create taxes --compact");
+    server.send("sales", "{'k':'a','n':1.5}");
+    assertThat(server.admin("sql apply tax -e", script)).contains("taxes is compacted");
+    server.awaitJob("tax", "\"unmatched\":1");
+    assertThat(server.admin("sql show tax")).containsPattern("unmatched rows: +1");
+    SqlTestServer.eventually(() ->
+        assertThat(server.get("/actuator/prometheus"))
+            .contains("escrowmq_job_unmatched_total{name=\"tax\"} 1.0"));
+
+    String renamed = script.replace("summed", "total");
+    assertThat(server.mq(ADMIN, "sql apply tax --yes -e", renamed))
+        .startsWith("4 ")
+        .contains("total-aggregate begins empty", "results of turnover", "--allow-partial");
+    assertThat(server.admin("sql apply tax --preview --allow-partial -e", renamed))
+        .contains("warning: the new step");
+    assertThat(server.admin("sql apply tax --preview --reset --from now -e", script))
+        .contains("1 of the 1 messages", "before the starting point");
+
+    String wider = script.replace("6,1", "9,2").replace("SUM", "COUNT(*) AS c, SUM");
+    assertThat(server.admin("sql apply tax --yes -e", wider)).contains("COUNT()", "is NULL");
+    server.send("sales", "{'k':'a','n':0.25}");
+    server.awaitBodies("turnover", "{'n':1.5}", "{'c':null,'n':1.75}");
+    server.admin("sql stop tax");
+  }
+
+  /** Waits up to a minute for the broker's retention pass. */
+  @Test
+  @Tag("campaign")
+  void changesAndHintsNameTheInputThatRetentionHasDeleted() {
+    String script =
+        """
+        CREATE TABLE moves (k STRING, ts TIMESTAMP(3) METADATA FROM 'arrived', WATERMARK FOR ts AS ts);
+        CREATE TABLE fees (k STRING, ts TIMESTAMP(3) METADATA FROM 'arrived', WATERMARK FOR ts AS ts, PRIMARY KEY (k) NOT ENFORCED);
+        INSERT INTO charged SELECT m.k FROM moves m JOIN fees FOR SYSTEM_TIME AS OF m.ts AS f ON f.k = m.k;
+        """;
+    List<String> topics = List.of("fees", "moves");
+    topics.forEach(it -> sendLarge(it, 1));
+    server.admin("sql apply fees -e", script);
+    server.awaitBodies("charged", "{'k':'a'}");
+    server.admin("sql stop fees");
+    SqlTestServer.eventually(() ->
+        assertThat(server.server().context().getBean(JobSupervisor.class).hasInstance("fees"))
+            .isFalse());
+    topics.forEach(it -> sendLarge(it, 5));
+    topics.forEach(it -> server.admin("topic update --retention-size 1MB --yes", it));
+
+    SqlTestServer.eventually(() ->
+        assertThat(server.admin("sql apply fees --reset --preview -e", script))
+            .contains(
+                "1 of the 1 messages that the job has read from topic moves are gone",
+                "topic fees are gone"));
+    assertThat(server.mq(ADMIN, "sql apply fees --yes -e", script.replace("charged", "billed")))
+        .startsWith("4 ")
+        .contains("read topic fees again", "has deleted 1");
+    server.admin("sql start fees");
+    server.awaitJob("fees", "PARKED", "without the missing messages");
+    assertThat(server.admin("sql show fees")).doesNotContain("dead-letter");
+    server.admin("sql delete fees --yes");
+  }
+
+  private static void sendLarge(String topic, int count) {
+    byte[] noise = new byte[600_000];
+    new Random(1).nextBytes(noise);
+    String body = "{\"k\":\"a\",\"noise\":\"" + HexFormat.of().formatHex(noise) + "\"}";
+    server.send(topic);
+    try (EscrowClient client = server.connect()) {
+      for (int i = 0; i < count; i++) {
+        client.send(Outgoing.to(topic, body).orderedBy("a"));
+      }
+    }
+  }
+
   private static void awaitTotal(String total) {
     SqlTestServer.eventually(
         () -> assertThat(server.bodies("totals")).endsWith("{'shop':'a','total':" + total + "}"));
@@ -236,6 +323,14 @@ final class SqlJobsIT {
     // The owner needs no role to resume a parked task.
     server.send("wages", "broken", "{'n':3}");
     server.awaitJob("ann", "PARKED");
+    server.addUser("viewer");
+    server.admin("acl allow viewer Group:ann Get");
+    assertThat(server.mq("ann", "sql show ann")).contains("does not fit table");
+    for (String command : List.of("sql show ann", "sql list --json")) {
+      assertThat(server.mq("viewer", command))
+          .contains("withheld", "Topic:wages")
+          .doesNotContain("does not fit table");
+    }
     assertThat(server.mq("ann", "sql start ann")).startsWith("0 ");
     assertThat(server.admin("audit --subject ann")).contains("streams.resume");
     server.awaitJob("ann", "PARKED");
