@@ -79,26 +79,33 @@ public final class CompiledScript {
   }
 
   void requireNoInstanceSettings() {
-    if (onError() != OnPoison.STOP || translation.settings().idleAfter().isPresent()) {
+    if (onError() != OnPoison.STOP
+        || translation.settings().idleAfter().isPresent()
+        || translation.settings().followClock().isPresent()) {
       throw new SqlScriptException(
           ScriptPosition.START,
-          "a Topology cannot carry 'on-error' or 'idle-after'; call Sql.compile, and pass the Streams.Builder to configure",
+          "a Topology cannot carry 'on-error', 'idle-after' or 'follow-clock'; call Sql.compile, and pass the Streams.Builder to configure",
           null);
     }
   }
 
   /**
-   * Applies the settings {@code on-error} and {@code idle-after}, or their defaults, and returns
-   * the builder.
+   * Applies the settings {@code on-error} and {@code idle-after}, or their defaults, and {@code
+   * follow-clock} if it is set, and returns the builder.
    */
   public Streams.Builder configure(Streams.Builder builder) {
     long graceMs =
         translation.sources().tables().stream()
             .mapToLong(TableDefinition::graceMs)
             .reduce(MIN_IDLE_MS, Math::max);
+    translation.settings().followClock().ifPresent(builder::followClock);
     return builder
         .onPoison(onError())
         .idleAfter(translation.settings().idleAfter().orElse(Duration.ofMillis(graceMs)));
+  }
+
+  boolean followsClock() {
+    return translation.settings().followClock().orElse(true);
   }
 
   public OnPoison onError() {

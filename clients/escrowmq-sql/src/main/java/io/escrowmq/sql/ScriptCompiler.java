@@ -5,6 +5,7 @@ import io.escrowmq.sql.expression.JavaFunction;
 import io.escrowmq.sql.operator.SampleBoundary;
 import io.escrowmq.sql.operator.TableSink;
 import io.escrowmq.sql.operator.TranslationContext;
+import io.escrowmq.sql.plan.FieldOrderChecker;
 import io.escrowmq.sql.plan.PlannedQuery;
 import io.escrowmq.sql.plan.QueryPlanner;
 import io.escrowmq.sql.row.SqlTypes;
@@ -52,7 +53,7 @@ final class ScriptCompiler {
     this.isTrial = isTrial;
     this.topology = Topology.of(job);
     this.planner = new QueryPlanner(functions, script.settings());
-    this.context = new TranslationContext(topology, planner, script, functions);
+    this.context = new TranslationContext(topology, planner, script, functions, this::warn);
   }
 
   private static JavaFunction declaration(SqlFunction function) {
@@ -210,7 +211,7 @@ final class ScriptCompiler {
         insert.columns().isEmpty()
             ? table.rowType(ColumnDefinition::isWritable).getFieldNames()
             : insert.columns();
-    checkColumnOrder(insert, query.names(), columns);
+    checkColumnOrder(insert, query, table, columns);
     TableSink sink =
         new TableSink(context, table, query.named(columns, insert.position()), insert.position());
     if (isTrial) {
@@ -279,25 +280,26 @@ final class ScriptCompiler {
   }
 
   /**
-   * Detects a selected column that has the name of a target column at another position, which is
-   * usually a mistake because an INSERT assigns columns by position. Warns, or refuses the script
-   * if neither a column list nor a CREATE TABLE defines the order.
+   * Warns of columns and fields that are probably swapped, or refuses the script if neither a
+   * column list nor a CREATE TABLE defines the order of the columns.
    */
   private void checkColumnOrder(
-      ScriptStatement.Insert insert, List<String> selected, List<String> targets) {
-    for (int i = 0; selected.size() == targets.size() && i < selected.size(); i++) {
-      int namesake = targets.indexOf(selected.get(i));
-      if (namesake >= 0 && !selected.get(namesake).equals(selected.get(i))) {
-        String reason =
-            "columns are assigned by position, so %s goes into the column %s of %s; reorder the columns, or write AS %s"
-                .formatted(selected.get(i), targets.get(i), insert.table(), targets.get(i));
-        if (insert.columns().isEmpty()
-            && script.tables().stream().noneMatch(it -> it.name().equals(insert.table()))) {
-          throw insert.position().refuse(reason);
-        }
-        warn(insert.position(), reason);
-      }
-    }
+      ScriptStatement.Insert insert,
+      PlannedQuery query,
+      TableDefinition table,
+      List<String> targets) {
+    boolean isDeclared = script.tables().stream().anyMatch(it -> it.name().equals(table.name()));
+    new FieldOrderChecker(
+            insert.position(),
+            (position, reason) -> {
+              if (!isDeclared && insert.columns().isEmpty()) {
+                throw position.refuse(reason);
+              }
+              warn(position, reason);
+            })
+        .checkColumns(query.names(), targets, table.name());
+    new FieldOrderChecker(insert.position(), isDeclared ? this::warn : defects::add)
+        .checkInsert(query.named(targets, insert.position()), table.rowType(it -> true));
   }
 
   /**

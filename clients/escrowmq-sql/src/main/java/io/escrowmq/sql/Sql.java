@@ -24,12 +24,12 @@ public final class Sql {
 
   /**
    * Compiles a script for an application or for {@code TestStreams}. A topology does not carry the
-   * settings {@code on-error} and {@code idle-after}; for a script with these, use {@link
-   * #compile}.
+   * settings {@code on-error}, {@code idle-after} and {@code follow-clock}; for a script with
+   * these, use {@link #compile}.
    *
    * @param application the name of the stream application
    * @throws SqlScriptException if the script is invalid, or uses {@code deliver-to}, {@code
-   *     on-error} or {@code idle-after}
+   *     on-error}, {@code idle-after} or {@code follow-clock}
    */
   public static Topology topology(String application, String script, SqlFunction... functions) {
     CompiledScript compiled = compile(application, script, List.of(functions));

@@ -13,6 +13,7 @@ import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.OnPoison;
 import io.escrowmq.streams.StreamMessage;
+import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.StreamsException;
 import io.escrowmq.streams.Task;
 import io.escrowmq.streams.TestStreams;
@@ -43,6 +44,7 @@ public final class SqlTrial {
   private static final Duration TIME_TO_CLOSE_ALL_WINDOWS = ScriptSettings.NEVER.multipliedBy(10);
 
   private final CompiledScript script;
+  private final Streams.Builder settings;
   private final TestStreams streams;
   private final SampleBoundary boundary;
   private final List<String> warnings;
@@ -79,6 +81,7 @@ public final class SqlTrial {
                 ScriptPosition.START.refuse(
                     "the script only delivers a topic, so it has no results to show; try a SELECT on the table"));
     this.boundary = compiler.boundary(truncatedTopics);
+    this.settings = script.configure(Streams.connect("trial:1")).onPoison(OnPoison.DEAD_LETTER);
     this.streams =
         TestStreams.of(
             topology,
@@ -86,7 +89,7 @@ public final class SqlTrial {
                 .map(SqlMessage::arrived)
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH),
-            it -> script.configure(it).onPoison(OnPoison.DEAD_LETTER));
+            defaults -> settings);
     this.warnings = new ArrayList<>(script.warnings());
     warnings.addAll(script.sampleWarnings(sample));
     if (!script.stateSignatures().isEmpty() || script.inputTopics().size() > 1) {
@@ -245,6 +248,11 @@ public final class SqlTrial {
   public void finish(Instant now) {
     feed(List.of(), now);
     firstIncomplete = results().size();
+    if (!script.followsClock()) {
+      // Only the clock can close the last windows, and an instance reads its settings at its start.
+      settings.followClock(true);
+      run(streams::crash);
+    }
     run(() -> streams.advance(TIME_TO_CLOSE_ALL_WINDOWS));
   }
 

@@ -25,6 +25,18 @@ public interface Context<S, R> {
   /** Returns the event time, or the timer's due time. */
   Instant time();
 
+  /** Returns the step's watermark, which is far in the past before the first event. */
+  default Instant watermark() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement watermark()");
+  }
+
+  /** Returns the server's time at which the event's message was stored, or the timer became due. */
+  default Instant arrivalTime() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement arrivalTime()");
+  }
+
   /**
    * Schedules a call of {@link Processor#timer} at the event time {@code due}. Several requests for
    * the same key and millisecond cause only one call. A timer callback may only schedule a later

@@ -194,6 +194,18 @@ final class ProcessorStep<K, V, S, R> {
     }
 
     @Override
+    public Instant watermark() {
+      requireRunning();
+      return Instant.ofEpochMilli(key.watermark());
+    }
+
+    @Override
+    public Instant arrivalTime() {
+      requireRunning();
+      return Instant.ofEpochMilli(key.context().arrivalMs());
+    }
+
+    @Override
     public void scheduleTimer(Instant due) {
       long dueMs = due.toEpochMilli();
       if (Math.abs(dueMs) > ProcessingContext.MAX_TIME_MS

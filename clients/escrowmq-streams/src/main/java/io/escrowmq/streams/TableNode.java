@@ -405,7 +405,11 @@ final class TableNode<K, V> implements Table<K, V> {
   public Table<K, V> expireAfter(Duration lifetime) {
     long lifetimeMs = WindowDefinition.millis("the lifetime of a key", lifetime, 1);
     TableRows<K, V> own = deletable("expireAfter");
-    KeyExpiry expiry = new KeyExpiry(StepNames.of("expiry", name()), lifetimeMs);
+    KeyExpiry expiry =
+        new KeyExpiry(
+            StepNames.of("expiry", name()),
+            lifetimeMs,
+            graph.storeHints().arrivalExpiryStores().contains(name()));
     graph.node("expire after " + lifetime, node);
     graph.registerName(expiry.store().name(), "expiry of " + name(), false);
     own.expiry = expiry;

@@ -14,15 +14,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /** Translates GROUP BY and SELECT DISTINCT, with or without windows. */
 final class AggregateTranslator implements OperatorTranslator {
+  /** The aggregates whose results depend on the order of their rows. */
+  static final Set<SqlKind> ORDER_DEPENDENT =
+      Set.of(SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE, SqlKind.LISTAGG);
+
   @Override
   public Optional<Relation> translate(
       RelNode node, ImmutableBitSet needed, TranslationContext context) {
@@ -47,12 +53,25 @@ final class AggregateTranslator implements OperatorTranslator {
     private List<Integer> kept;
 
     private final AggregateCalls calls;
+    private final TimePropertyChecker checker;
+
+    /** The input column that orders the rows of a group, or -1 if the event time does. */
+    private final int orderColumn;
 
     Aggregation(Aggregate aggregate, TranslationContext context) {
       Optional<RelNode> deferred = DeferredWindowAssignment.inputOf(aggregate);
       ImmutableBitSet read = ImmutableBitSet.of(RelOptUtil.getAllFields(aggregate));
+      List<SqlKind> ordered =
+          aggregate.getAggCallList().stream()
+              .map(it -> it.getAggregation().getKind())
+              .filter(ORDER_DEPENDENT::contains)
+              .toList();
+      RelNode rows = deferred.orElse(aggregate.getInput());
       Relation source =
-          context.appendOnly(deferred.orElse(aggregate.getInput()), read, "an aggregate");
+          context.appendOnly(
+              ordered.isEmpty() ? rows : ProjectTranslator.withTimeColumns(rows),
+              read,
+              "an aggregate");
       source.requireValues(read, context.position(aggregate));
       this.context = context;
       this.input = source;
@@ -65,6 +84,11 @@ final class AggregateTranslator implements OperatorTranslator {
       this.kept = new ArrayList<>(key);
       kept.addAll(read.except(aggregate.getGroupSet()).asList());
       this.calls = new AggregateCalls(aggregate, source, kept, context.position(aggregate));
+      this.checker = new TimePropertyChecker(source, context.position(aggregate), context);
+      this.orderColumn =
+          ordered.isEmpty()
+              ? -1
+              : checker.orderColumn(group, ordered.stream().anyMatch(it -> it != SqlKind.LISTAGG));
     }
 
     Relation translate() {
@@ -87,7 +111,10 @@ final class AggregateTranslator implements OperatorTranslator {
       return input
           .rows()
           .mapWithTime(
-              (row, time) -> row.selectAndAppend(kept, time.toEpochMilli()), RowFormat.INSTANCE);
+              (row, time) ->
+                  row.selectAndAppend(
+                      kept, orderColumn < 0 ? time.toEpochMilli() : row.getLong(orderColumn)),
+              RowFormat.INSTANCE);
     }
 
     private Keyed<Row, Row> keyBy(String store, Stream<Row> events) {
@@ -159,20 +186,23 @@ final class AggregateTranslator implements OperatorTranslator {
                           .select(groupOrder)
                           .concat(calls.results(state)),
                   RowFormat.INSTANCE);
-      return ResultIsolator.isolate(
-          store,
-          new Relation(rows, columns(it -> roleAfterClosing(it, spec)), 0, spec.asClosed(), null));
+      return ResultIsolator.isolate(store, closed(rows, spec));
     }
 
-    private static RelationColumn.Role roleAfterClosing(RelationColumn.Role role, WindowSpec spec) {
-      return switch (role) {
-        case EVENT_TIME -> spec.closed() ? role : RelationColumn.Role.VALUE;
-        case WINDOW_TIME ->
-            spec.kind() == WindowSpec.Kind.SESSION
-                ? RelationColumn.Role.VALUE
-                : RelationColumn.Role.EVENT_TIME;
-        default -> role;
-      };
+    private Relation closed(Stream<Row> rows, WindowSpec spec) {
+      List<RelationColumn> columns = columns(input::roleAtWindowEnd);
+      List<String> uniqueKey =
+          columns.stream()
+              .limit(group.size())
+              .filter(it -> !it.role().isConstantInClosedWindow())
+              .map(RelationColumn::origin)
+              .toList();
+      // A session's result has the time of its own last row.
+      TimeTies ties =
+          new TimeTies(
+              List.of(spec.kind() == WindowSpec.Kind.SESSION ? List.of() : uniqueKey),
+              !calls.columns().isEmpty());
+      return new Relation(rows, columns, 0, spec.asClosed(), null, ties);
     }
 
     private Relation running() {
@@ -187,10 +217,16 @@ final class AggregateTranslator implements OperatorTranslator {
                 .filter(it -> it.getLong(1) == 1)
                 .map(it -> it.getRow(0), RowFormat.INSTANCE);
         return Relation.of(
-            first,
-            columns(it -> it == RelationColumn.Role.EVENT_TIME ? it : RelationColumn.Role.VALUE),
-            input.graceMs());
+                first,
+                columns(it ->
+                    it == RelationColumn.Role.EVENT_TIME || it == RelationColumn.Role.ORIGINAL_TIME
+                        ? it
+                        : RelationColumn.Role.VALUE),
+                input.graceMs())
+            .withTies(input.ties());
       }
+      checker.checkUpdatingKey(
+          "GROUP BY", input.select(group).stream().map(RelationColumn::windowSource).toList());
       Stream<Row> rows =
           expiring(store, events.aggregate(store, calls.empty(), calls::add, RowFormat.INSTANCE))
               .changes((row, state) -> row.concat(calls.results(state)), RowFormat.INSTANCE);
@@ -199,7 +235,8 @@ final class AggregateTranslator implements OperatorTranslator {
           columns(it -> RelationColumn.Role.VALUE),
           input.graceMs(),
           null,
-          IntStream.range(0, key.size()).boxed().toList());
+          IntStream.range(0, key.size()).boxed().toList(),
+          TimeTies.NONE);
     }
 
     private <V> Table<Row, V> expiring(String store, Table<Row, V> table) {

@@ -101,14 +101,19 @@ final class JoinStepBuilder {
     // The result needs no grace period. The join's output watermark lags by the time for which the
     // join stores rows, so neither row's event time is behind that watermark when a pair is
     // emitted.
-    return ResultIsolator.isolate(store, Relation.of(pairs, columns, 0), left, right);
+    return ResultIsolator.isolate(
+        store,
+        Relation.of(pairs, columns, 0)
+            .withTies(left.relation().ties().and(right.relation().ties())),
+        left,
+        right);
   }
 
   /**
    * Adds a window join. The caller must have given all rows of a window the same event time, on
    * both sides; see {@link Relation#atWindowEnd}.
    */
-  Relation withinWindows(WindowSpec window, List<RelationColumn> columns) {
+  Relation withinWindows(WindowSpec window, List<RelationColumn> columns, TimeTies ties) {
     String store = store("window-join", "in the same window");
     Function<Row, Row> leftKey = key(left, JoinCondition.Equality::left);
     Function<Row, Row> rightKey = key(right, JoinCondition.Equality::right);
@@ -142,7 +147,7 @@ final class JoinStepBuilder {
                 RowFormat.INSTANCE)
             .map(pair -> joined((Row) pair.get(0), (Row) pair.get(1)), RowFormat.INSTANCE);
     return ResultIsolator.isolate(
-        store, new Relation(pairs, columns, 0, window.asClosed(), null), left, right);
+        store, new Relation(pairs, columns, 0, window.asClosed(), null, ties), left, right);
   }
 
   private String store(String kind, String timing) {

@@ -58,6 +58,11 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
                 "functions " + calls.stream().map(this::origin).toList(),
                 "columns " + input.stored().signature(),
                 "grace " + relation.grace()));
+    if (!isRange()
+        || calls.stream()
+            .anyMatch(it -> AggregateTranslator.ORDER_DEPENDENT.contains(it.getKind()))) {
+      input.checkOrder();
+    }
     Keyed<Row, Row> rows = input.keyBy(store);
     if (!input.isByArrival()) {
       rows =
@@ -81,7 +86,8 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
             columns,
             input.isByArrival() ? relation.graceMs() : 0,
             relation.window(),
-            null);
+            null,
+            relation.ties());
     return ResultIsolator.isolate(store, results, input.stored());
   }
 
@@ -147,7 +153,8 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
 
   private Processor<Row, Row, Row, Row> processor(String store) {
     if (calls.get(0).isA(SqlKind.LAG)) {
-      return new LagProcessor(calls.stream().map(this::lag).toList(), input.expiring(store));
+      return new LagProcessor(
+          calls.stream().map(this::lag).toList(), input.expiring(store, input.isByArrival()));
     }
     FrameAggregates aggregates =
         new FrameAggregates(
@@ -161,7 +168,8 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
                 .toList(),
             calls.stream().map(this::argument).toList());
     if (!isRange()) {
-      return new RowsFrameProcessor(aggregates, preceding(), input.expiring(store));
+      return new RowsFrameProcessor(
+          aggregates, preceding(), input.expiring(store, input.isByArrival()));
     }
     if (input.isByArrival() || input.window().orderKeys.size() > 1) {
       throw ScriptPosition.UNKNOWN.refuse(
@@ -170,7 +178,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
     return new RangeFrameProcessor(
         aggregates,
         preceding(),
-        preceding().isPresent() ? new ExpiringState(null) : input.expiring(store));
+        preceding().isPresent() ? new ExpiringState(null, false) : input.expiring(store, false));
   }
 
   private Expression argument(RexOver call) {

@@ -19,6 +19,7 @@ import org.apache.calcite.rex.RexFieldCollation;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexWindow;
+import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /** The input of an OVER step with its PARTITION BY and ORDER BY. */
@@ -29,7 +30,8 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
   }
 
   OverPartitions with(Relation other) {
-    return new OverPartitions(new StoredColumns(other, stored.indexes()), window, context);
+    return new OverPartitions(
+        StoredColumns.of(other, ImmutableBitSet.of(stored.indexes())), window, context);
   }
 
   /**
@@ -103,6 +105,19 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
     return order;
   }
 
+  TimePropertyChecker checker() {
+    return new TimePropertyChecker(relation(), ScriptPosition.UNKNOWN, context);
+  }
+
+  /** Reports an ORDER BY that consists of a time that the rows of a window share. */
+  void checkOrder() {
+    RexNode first = window.orderKeys.get(0).left;
+    if (window.orderKeys.size() == 1
+        && (isByArrival() || relation().windowSource(first) == Role.WINDOW_TIME)) {
+      checker().checkOrderBy("OVER", window.partitionKeys.stream().map(this::origin).toList());
+    }
+  }
+
   String origin(RexNode expression) {
     return context.origin(expression, relation().columns());
   }
@@ -133,8 +148,8 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
    * Returns the state accessor for a store whose keys have no time bound. The keys expire if the
    * script sets {@code 'forget-after'}.
    */
-  ExpiringState expiring(String store) {
+  ExpiringState expiring(String store, boolean byArrival) {
     return new ExpiringState(
-        context.keyLifetime(store, !window.partitionKeys.isEmpty()).orElse(null));
+        context.keyLifetime(store, !window.partitionKeys.isEmpty()).orElse(null), byArrival);
   }
 }

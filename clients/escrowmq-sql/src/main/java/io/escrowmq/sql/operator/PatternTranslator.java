@@ -47,6 +47,10 @@ final class PatternTranslator implements OperatorTranslator {
             .appendOnly(match.getInput(), ImmutableBitSet.of(kept), "MATCH_RECOGNIZE")
             .atEventTime(kept.get(0), context.position(node), "ORDER BY of a pattern");
     input.requireValues(kept, context.position(node));
+    if (clause.order().size() == 1) {
+      new TimePropertyChecker(input, context.position(node), context)
+          .checkOrderBy("a pattern", RelationColumn.origins(input.select(clause.partitionKey())));
+    }
     StoredColumns stored = new StoredColumns(input, kept);
     List<RelationColumn> terms =
         clause.pattern().terms().stream().map(it -> column(it, clause, input, context)).toList();
@@ -73,7 +77,7 @@ final class PatternTranslator implements OperatorTranslator {
     results.addAll(clause.measures());
     return Optional.of(
         ProjectTranslator.apply(
-            ResultIsolator.isolate(store, Relation.of(matches, columns, 0)),
+            ResultIsolator.isolate(store, Relation.of(matches, columns, 0).withTies(input.ties())),
             results,
             match.getRowType().getFieldNames(),
             needed,
@@ -130,7 +134,8 @@ final class PatternTranslator implements OperatorTranslator {
         "",
         term.type(),
         term.lag() == 0 ? origin : "PREV(" + origin + ", " + term.lag() + ")",
-        RelationColumn.Role.VALUE);
+        RelationColumn.Role.VALUE,
+        input.windowSource(clause.arguments().get(term.argument())));
   }
 
   private static String variable(PatternMatch.Clause clause, int index) {

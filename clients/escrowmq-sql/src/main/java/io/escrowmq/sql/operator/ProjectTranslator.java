@@ -4,6 +4,8 @@ import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Stream;
 import java.util.ArrayList;
@@ -12,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -32,6 +37,32 @@ final class ProjectTranslator implements OperatorTranslator {
         apply(input, project.getProjects(), project.getRowType().getFieldNames(), needed, context));
   }
 
+  /**
+   * Returns a plan whose SELECT lists also pass on the timestamps of their inputs, after their own
+   * columns, so that a step can find an ORIGINAL_TIME that the query does not select. No step
+   * stores more columns.
+   */
+  static RelNode withTimeColumns(RelNode node) {
+    if (node instanceof Filter filter) {
+      return filter.copy(filter.getTraitSet(), List.of(withTimeColumns(filter.getInput())));
+    }
+    if (!(node instanceof Project project)) {
+      return node;
+    }
+    RelNode input = withTimeColumns(project.getInput());
+    List<RexNode> expressions = new ArrayList<>(project.getProjects());
+    RelDataTypeFactory.Builder type =
+        SqlTypes.FACTORY.builder().addAll(project.getRowType().getFieldList());
+    for (RelDataTypeField field : input.getRowType().getFieldList()) {
+      RexNode column = RexInputRef.of(field.getIndex(), input.getRowType());
+      if (ValueKind.of(field.getType()) == ValueKind.TIMESTAMP && !expressions.contains(column)) {
+        expressions.add(column);
+        type.add(field);
+      }
+    }
+    return project.copy(project.getTraitSet(), input, expressions, type.uniquify().build());
+  }
+
   static Relation apply(
       Relation input,
       List<RexNode> expressions,
@@ -46,13 +77,17 @@ final class ProjectTranslator implements OperatorTranslator {
           ExpressionCompiler.isProcessingTime(expression)
               ? row -> null
               : context.expressions().compile(expression);
-      compiled.add(needed.get(i) ? value : row -> null);
+      compiled.add(
+          needed.get(i) || input.roleOf(expression) == RelationColumn.Role.ORIGINAL_TIME
+              ? value
+              : row -> null);
       columns.add(
           new RelationColumn(
               names.get(i),
               expression.getType(),
               context.origin(expression, input.columns()),
-              role(expression, input)));
+              role(expression, input),
+              input.windowSource(expression)));
     }
     List<Integer> sources =
         expressions.stream()
@@ -64,7 +99,8 @@ final class ProjectTranslator implements OperatorTranslator {
         isIdentity
             ? input.rows()
             : input.rows().map(ExpressionCompiler.rowOf(compiled), RowFormat.INSTANCE);
-    return new Relation(rows, columns, input.graceMs(), input.window(), updateKey(input, sources));
+    return new Relation(
+        rows, columns, input.graceMs(), input.window(), updateKey(input, sources), input.ties());
   }
 
   private static RelationColumn.Role role(RexNode expression, Relation input) {

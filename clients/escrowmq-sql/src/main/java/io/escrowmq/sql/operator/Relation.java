@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +29,40 @@ import org.jspecify.annotations.Nullable;
  *     without these columns
  * @param updateKey null if rows are only appended; otherwise, a row replaces the earlier row with
  *     the same values in these columns
+ * @param ties the rows that share an event time because of an earlier window
  */
 record Relation(
     Stream<Row> rows,
     List<RelationColumn> columns,
     long graceMs,
     @Nullable WindowSpec window,
-    @Nullable List<Integer> updateKey) {
+    @Nullable List<Integer> updateKey,
+    TimeTies ties) {
   static Relation of(Stream<Row> rows, List<RelationColumn> columns, long graceMs) {
-    return new Relation(rows, columns, graceMs, null, null);
+    return new Relation(rows, columns, graceMs, null, null, TimeTies.NONE);
   }
 
   Relation with(Stream<Row> otherRows, List<RelationColumn> otherColumns) {
-    return new Relation(otherRows, otherColumns, graceMs, window, updateKey);
+    return new Relation(otherRows, otherColumns, graceMs, window, updateKey, ties);
+  }
+
+  Relation withTies(TimeTies other) {
+    return new Relation(rows, columns, graceMs, window, updateKey, other);
+  }
+
+  /** Returns the relation for a step that passes on the values of only the given columns. */
+  Relation keeping(ImmutableBitSet kept) {
+    List<RelationColumn> changed = new ArrayList<>();
+    for (RelationColumn column : columns) {
+      boolean isLost = column.role() == Role.ORIGINAL_TIME && !kept.get(changed.size());
+      changed.add(isLost ? column.withRole(Role.VALUE) : column);
+    }
+    return with(rows, changed);
+  }
+
+  Role windowSource(RexNode expression) {
+    return RelationColumn.commonWindowSource(
+        select(RelOptUtil.InputFinder.bits(expression).asList()));
   }
 
   /** Returns the index of the first column that has the given role, or -1. */
@@ -95,12 +118,21 @@ record Relation(
     }
     return with(
             rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(endColumn) - 1)), columns)
-        .withRoles(role ->
-            switch (role) {
-              case EVENT_TIME -> Role.VALUE;
-              case WINDOW_TIME -> Role.EVENT_TIME;
-              default -> role;
-            });
+        .withRoles(this::roleAtWindowEnd)
+        .withTies(TimeTies.UNKEYED);
+  }
+
+  /** Returns the role that a column has once the rows are emitted at the end of their window. */
+  Role roleAtWindowEnd(Role role) {
+    if (requireNonNull(window).closed()) {
+      return role;
+    }
+    return switch (role) {
+      case EVENT_TIME -> ties.exist() ? Role.VALUE : Role.ORIGINAL_TIME;
+      case WINDOW_TIME -> window.kind() == WindowSpec.Kind.SESSION ? Role.VALUE : Role.EVENT_TIME;
+
+      default -> role;
+    };
   }
 
   /**
@@ -115,7 +147,8 @@ record Relation(
     List<RelationColumn> changed = new ArrayList<>(withRoles(role -> Role.VALUE).columns());
     changed.set(column, columns.get(column).withRole(Role.EVENT_TIME));
     return of(
-        rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(column))), changed, graceMs);
+            rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(column))), changed, graceMs)
+        .withTies(columns.get(column).windowSource() == Role.WINDOW_TIME ? ties : TimeTies.NONE);
   }
 
   private void requireEventTime(int column, ScriptPosition position, String operation) {
@@ -124,7 +157,7 @@ record Relation(
           operation
               + " needs the event time, but "
               + columns.get(column).name()
-              + " is not; use the unchanged column of a WATERMARK FOR ts AS ts - INTERVAL '5' SECOND, or the window_time of a TUMBLE or HOP aggregate");
+              + " is not; use the unchanged column of a WATERMARK FOR ts AS ts - INTERVAL '5' SECOND, or the window_time of a TUMBLE, HOP or CUMULATE aggregate");
     }
   }
 

@@ -10,8 +10,10 @@ import org.apache.calcite.rel.type.RelDataTypeField;
  *
  * @param origin the expression that computes the column from the columns of the script's topics.
  *     State signatures use it instead of the name, so that aliases can change
+ * @param windowSource the role of the window column from which the value comes, or VALUE. Unlike
+ *     the role, the source survives every step
  */
-record RelationColumn(String name, RelDataType type, String origin, Role role) {
+record RelationColumn(String name, RelDataType type, String origin, Role role, Role windowSource) {
 
   /** The special meaning of a column for event time and windows. An ordinary column is a VALUE. */
   enum Role {
@@ -22,6 +24,8 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
      * The event time of one side of an interval join, which can become the event time of the row.
      */
     JOINED_TIME,
+    /** The event time that the row had before a step emitted it at the end of its window. */
+    ORIGINAL_TIME,
     /** The result of PROCTIME(), which is always null. */
     PROCESSING_TIME,
     WINDOW_START,
@@ -37,10 +41,33 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
      * WindowAssignment#COLUMNS}.
      */
     static final List<Role> OF_WINDOW = List.of(WINDOW_START, WINDOW_END, WINDOW_TIME);
+
+    boolean isConstantInClosedWindow() {
+      return this == EVENT_TIME || OF_WINDOW.contains(this);
+    }
   }
 
   RelationColumn {
     origin = SignatureFormatter.shorten(origin);
+  }
+
+  RelationColumn(String name, RelDataType type, String origin, Role role) {
+    this(name, type, origin, role, Role.OF_WINDOW.contains(role) ? role : Role.VALUE);
+  }
+
+  static List<String> origins(List<RelationColumn> columns) {
+    return columns.stream().map(RelationColumn::origin).toList();
+  }
+
+  /** Returns the window source of a value that is computed from the given columns. */
+  static Role commonWindowSource(List<RelationColumn> inputs) {
+    List<Role> sources =
+        inputs.stream()
+            .map(it -> it.windowSource)
+            .filter(it -> it != Role.VALUE)
+            .distinct()
+            .toList();
+    return sources.size() == 1 ? sources.get(0) : Role.VALUE;
   }
 
   static RelationColumn of(RelDataTypeField field, String origin) {
@@ -52,13 +79,18 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
    * prefix, to keep it distinct from that of the left column.
    */
   static List<RelationColumn> joined(List<RelationColumn> left, List<RelationColumn> right) {
-    List<String> taken = left.stream().map(RelationColumn::origin).toList();
+    List<String> taken = origins(left);
     List<RelationColumn> columns = new ArrayList<>(left);
     for (RelationColumn column : right) {
       RelationColumn unique = column;
       while (taken.contains(unique.origin)) {
         unique =
-            new RelationColumn(column.name, column.type, "right " + unique.origin, column.role);
+            new RelationColumn(
+                column.name,
+                column.type,
+                "right " + unique.origin,
+                column.role,
+                column.windowSource);
       }
       columns.add(unique);
     }
@@ -66,7 +98,7 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
   }
 
   RelationColumn withRole(Role other) {
-    return new RelationColumn(name, type, origin, other);
+    return new RelationColumn(name, type, origin, other, windowSource);
   }
 
   boolean isOfWindow() {

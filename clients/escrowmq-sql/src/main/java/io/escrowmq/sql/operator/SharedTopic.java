@@ -2,7 +2,10 @@ package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
+import io.escrowmq.sql.script.TableDefinition;
+import io.escrowmq.sql.script.TagFilter;
 import io.escrowmq.sql.table.MessageReader;
 import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.Stream;
@@ -47,6 +50,46 @@ final class SharedTopic {
     int index = members.size();
     members.add(new Member(reader, timeColumn));
     return tagged.filter(it -> it.getLong(0) == index).map(it -> it.getRow(2), RowFormat.INSTANCE);
+  }
+
+  /**
+   * Reports tables that give one message two event times. Their topic has one watermark, so the
+   * later time would make the rows of the other table late.
+   */
+  static void checkEventTimes(TableSources sources, ScriptDefects defects) {
+    List<TableDefinition> tables =
+        sources.tables().stream().filter(it -> it.timeColumn() >= 0).toList();
+    for (TableDefinition table : tables) {
+      for (TableDefinition earlier : tables.subList(0, tables.indexOf(table))) {
+        if (earlier.topic().equals(table.topic())
+            && overlap(tagLevels(earlier), tagLevels(table))
+            && !eventTime(earlier, sources).equals(eventTime(table, sources))) {
+          defects.add(
+              table.position(),
+              "%s and %s share the watermark of the topic %s, but have different WATERMARK columns, so the later time would make rows late; use the same column, or a second job"
+                  .formatted(earlier.name(), table.name(), table.topic()));
+        }
+      }
+    }
+  }
+
+  private static String eventTime(TableDefinition table, TableSources sources) {
+    return sources.columns(table).get(table.timeColumn()).origin();
+  }
+
+  private static List<String> tagLevels(TableDefinition table) {
+    return TagFilter.of(table.options().getOrDefault("tags", "#")).levels();
+  }
+
+  /** Whether a tag can match both filters. */
+  private static boolean overlap(List<String> one, List<String> other) {
+    if (one.equals(other) || one.indexOf("#") == 0 || other.indexOf("#") == 0) {
+      return true;
+    }
+    return !one.isEmpty()
+        && !other.isEmpty()
+        && (one.get(0).equals(other.get(0)) || List.of(one.get(0), other.get(0)).contains("+"))
+        && overlap(one.subList(1, one.size()), other.subList(1, other.size()));
   }
 
   private List<Row> read(InputMessage<byte[]> message) {

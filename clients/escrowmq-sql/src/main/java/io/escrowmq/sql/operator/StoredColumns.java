@@ -24,7 +24,7 @@ record StoredColumns(Relation relation, List<Integer> indexes) {
 
   static StoredColumns of(Relation relation, ImmutableBitSet kept) {
     return new StoredColumns(
-        relation,
+        relation.keeping(kept),
         kept.asList().stream()
             .sorted(Comparator.comparing(it -> relation.signature(List.of(it))))
             .toList());

@@ -7,9 +7,11 @@ import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
@@ -39,9 +41,39 @@ record StreamJoinBuilder(
           join,
           "the two sides of the join have different windows; use the same window function and intervals on both sides");
     }
-    Relation first = left.atWindowEnd(((RexInputRef) ends.left()).getIndex());
-    Relation second = right.atWindowEnd(((RexInputRef) ends.right()).getIndex());
-    return steps(first, second).withinWindows(window, columns(first, second, role -> role));
+    Relation first =
+        left.atWindowEnd(((RexInputRef) ends.left()).getIndex())
+            .keeping(condition.leftColumns(needed));
+    Relation second =
+        right
+            .atWindowEnd(((RexInputRef) ends.right()).getIndex())
+            .keeping(condition.rightColumns(needed));
+    TimeTies leftPartners = partners(first, JoinCondition.Equality::left);
+    TimeTies rightPartners = partners(second, JoinCondition.Equality::right);
+    List<RelationColumn> columns =
+        columns(beside(first, second), beside(second, first), role -> role);
+    List<RelationColumn> rightColumns = columns.subList(first.columns().size(), columns.size());
+    TimeTies ties = first.ties().and(rightPartners.renamed(second.columns(), rightColumns));
+    for (List<String> key :
+        leftPartners.and(second.ties().renamed(second.columns(), rightColumns)).uniqueKeys()) {
+      ties = ties.withKey(key);
+    }
+    return steps(first, second).withinWindows(window, columns, ties);
+  }
+
+  /** Returns the ties among the rows of one side that have the same join key. */
+  private TimeTies partners(Relation input, Function<JoinCondition.Equality, RexNode> side) {
+    return input
+        .ties()
+        .within(
+            condition.equalities().stream()
+                .map(it -> context.origin(side.apply(it), input.columns()))
+                .toList());
+  }
+
+  /** A pair has the original time of one row only if the other row, as a total, has none. */
+  private static Relation beside(Relation side, Relation other) {
+    return other.ties().ofTotals() ? side : side.keeping(ImmutableBitSet.of());
   }
 
   private Relation intervalJoin(Relation left, Relation right) {

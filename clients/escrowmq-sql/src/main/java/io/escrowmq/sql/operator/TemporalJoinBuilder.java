@@ -240,7 +240,7 @@ record TemporalJoinBuilder(
               return List.of();
             }),
             RowFormat.INSTANCE);
-    return new Relation(rows, columns, graceMs, left.window(), null);
+    return new Relation(rows, columns, graceMs, left.window(), null, left.ties());
   }
 
   private JoinCondition.Equality equalityOf(int keyColumn) {

@@ -60,11 +60,11 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
   }
 
   private Relation windowed(Ranking ranking, String signature, RelationColumn rank) {
-    Relation relation = input.relation().atWindowEnd(input.windowEnd());
+    OverPartitions closing = input.with(input.relation().atWindowEnd(input.windowEnd()));
+    Relation relation = closing.relation();
     String store = context.store("window-top", signature + "; grace " + relation.grace());
     Stream<Row> rows =
-        input
-            .with(relation)
+        closing
             .keyBy(store)
             .window(Windows.tumbling(Duration.ofMillis(1)).grace(relation.grace()))
             .whenClosed()
@@ -75,13 +75,34 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
             .map(input.stored()::unpack, RowFormat.INSTANCE);
     List<RelationColumn> columns = new ArrayList<>(relation.columns());
     columns.add(rank);
+    List<String> key =
+        new ArrayList<>(
+            input.window().partitionKeys.stream()
+                .filter(it -> !relation.roleOf(it).isConstantInClosedWindow())
+                .map(input::origin)
+                .toList());
+    if (ranking.limit() > 1) {
+      key.add(rank.origin());
+    }
     return ResultIsolator.isolate(
         store,
-        new Relation(rows, columns, 0, requireNonNull(relation.window()).asClosed(), null),
+        new Relation(
+            rows,
+            columns,
+            0,
+            requireNonNull(relation.window()).asClosed(),
+            null,
+            relation.ties().withKey(key)),
         input.stored());
   }
 
   private Relation updating(Ranking ranking, String signature, RelationColumn rank) {
+    input.checkOrder();
+    input
+        .checker()
+        .checkUpdatingKey(
+            "PARTITION BY",
+            input.window().partitionKeys.stream().map(input.relation()::windowSource).toList());
     String store = context.store("top", signature);
     Function<Row, Row> key = input.key();
     Stream<Row> rows =
@@ -90,7 +111,7 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
             .process(
                 store,
                 RowFormat.INSTANCE,
-                new TopNProcessor(ranking, input.expiring(store)),
+                new TopNProcessor(ranking, input.expiring(store, true)),
                 RowFormat.INSTANCE)
             .map(row -> input.stored().unpack(row).concat(key.apply(row)), RowFormat.INSTANCE);
     List<RelationColumn> columns =
@@ -107,6 +128,7 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
         columns,
         input.relation().graceMs(),
         null,
-        IntStream.range(firstKeyColumn, columns.size()).boxed().toList());
+        IntStream.range(firstKeyColumn, columns.size()).boxed().toList(),
+        TimeTies.NONE);
   }
 }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.plan.CatalogTable;
+import io.escrowmq.sql.plan.FieldOrderChecker;
 import io.escrowmq.sql.plan.QueryPlanner;
 import io.escrowmq.sql.row.JsonValueWriter;
 import io.escrowmq.sql.row.Row;
@@ -13,6 +14,7 @@ import io.escrowmq.sql.row.ScalarText;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ParsedScript;
+import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.TableDefinition;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
@@ -56,6 +59,7 @@ public final class TranslationContext {
   private final ScriptSettings settings;
   private final ExpressionCompiler expressions;
   private final TableSources sources;
+  private final BiConsumer<ScriptPosition, String> warnings;
   private final StateRegistry state = new StateRegistry();
   private final Map<CatalogTable.View, Relation> views = new HashMap<>();
   private final Set<String> outputTopics = new LinkedHashSet<>();
@@ -68,6 +72,9 @@ public final class TranslationContext {
    */
   private String owner = "";
 
+  /** The position of the query that is being translated. */
+  private ScriptPosition query = ScriptPosition.START;
+
   /**
    * The tables, views and conditions that select the rows of the node being translated. They
    * distinguish stores with equal signatures; see {@code StateRegistry.signatures}.
@@ -75,9 +82,14 @@ public final class TranslationContext {
   private List<String> lineage = new ArrayList<>();
 
   public TranslationContext(
-      Topology topology, QueryPlanner planner, ParsedScript script, FunctionRegistry functions) {
+      Topology topology,
+      QueryPlanner planner,
+      ParsedScript script,
+      FunctionRegistry functions,
+      BiConsumer<ScriptPosition, String> warnings) {
     this.topology = topology;
     this.planner = planner;
+    this.warnings = warnings;
     this.settings = script.settings();
     this.expressions = new ExpressionCompiler(functions, settings);
     this.sources = new TableSources(topology, script, expressions, filtered);
@@ -107,6 +119,14 @@ public final class TranslationContext {
     return filtered;
   }
 
+  ScriptDefects defects() {
+    return settings.defects();
+  }
+
+  void warn(ScriptPosition position, String text) {
+    warnings.accept(position.or(query), text);
+  }
+
   ExpressionCompiler expressions() {
     return expressions;
   }
@@ -117,9 +137,13 @@ public final class TranslationContext {
    */
   Relation translateQuery(String name, RelNode root) {
     String outer = owner;
+    ScriptPosition outerQuery = query;
     owner = name;
+    query = position(root).or(query);
+    new FieldOrderChecker(query, warnings).checkQuery(root);
     Relation relation = translate(root, ImmutableBitSet.range(root.getRowType().getFieldCount()));
     owner = outer;
+    query = outerQuery;
     return relation;
   }
 
@@ -213,6 +237,7 @@ public final class TranslationContext {
    * has been translated.
    */
   public void finish() {
+    SharedTopic.checkEventTimes(sources, defects());
     Map<String, String> signatures = state.signatures();
     stores.forEach(it -> topology.stateSignature(it, requireNonNull(signatures.get(it))));
   }
@@ -230,6 +255,7 @@ public final class TranslationContext {
   Optional<Duration> keyLifetime(String store, boolean hasKeys) {
     if (settings.forgetAfter().isPresent()) {
       state.markExpiring();
+      StoreHints.of(topology).arrivalExpiryStores().add(store);
     } else if (hasKeys) {
       state.markUnbounded(store);
     }

@@ -45,7 +45,13 @@ final class UnionTranslator implements OperatorTranslator {
     for (RelDataTypeField field : type.getFieldList()) {
       RelationColumn first = left.columns().get(field.getIndex());
       RelationColumn second = right.columns().get(field.getIndex());
-      RelationColumn column = RelationColumn.of(field, first.origin() + " | " + second.origin());
+      RelationColumn column =
+          new RelationColumn(
+              field.getName(),
+              field.getType(),
+              first.origin() + " | " + second.origin(),
+              RelationColumn.Role.VALUE,
+              RelationColumn.commonWindowSource(List.of(first, second)));
       columns.add(
           first.role() == second.role() && (sameWindows || !first.isOfWindow())
               ? column.withRole(first.role())
@@ -56,7 +62,28 @@ final class UnionTranslator implements OperatorTranslator {
         columns,
         Math.max(left.graceMs(), right.graceMs()),
         sameWindows ? left.window() : null,
-        null);
+        null,
+        ties(left, right, columns));
+  }
+
+  /** The results of two windowed inputs share their times, unless a constant tells them apart. */
+  private static TimeTies ties(Relation left, Relation right, List<RelationColumn> columns) {
+    TimeTies ties =
+        left.ties()
+            .renamed(left.columns(), columns)
+            .and(right.ties().renamed(right.columns(), columns));
+    if (left.ties().equals(TimeTies.NONE) && right.ties().equals(TimeTies.NONE)) {
+      return ties;
+    }
+    List<List<String>> labels = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      String first = left.columns().get(i).origin();
+      String second = right.columns().get(i).origin();
+      if (first.startsWith("'") && second.startsWith("'") && !first.contains(second)) {
+        labels.add(List.of(columns.get(i).origin()));
+      }
+    }
+    return ties.and(new TimeTies(labels, true));
   }
 
   private static RelationColumn ofDifferentRoles(

@@ -69,6 +69,6 @@ final class WindowTranslator implements OperatorTranslator {
                 .flatMap(
                     row -> spec.containing(row.getLong(time)).stream().map(row::concat).toList(),
                     RowFormat.INSTANCE);
-    return Optional.of(new Relation(rows, columns, input.graceMs(), spec, null));
+    return Optional.of(new Relation(rows, columns, input.graceMs(), spec, null, input.ties()));
   }
 }

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lifetime how long after the event time of its last row a key expires, or null if keys are
  *     kept
+ * @param byArrival whether the step takes rows in arrival order, so that no row is late. The
+ *     lifetime of an old row then counts from the watermark, and the timer from the row's arrival,
+ *     because the watermark may jump to the clock at any moment
  */
-public record ExpiringState(@Nullable Duration lifetime) {
+public record ExpiringState(@Nullable Duration lifetime, boolean byArrival) {
 
   Row get(Context<Row, Row> context, Row initial) {
     Row stored = context.state();
@@ -23,17 +26,36 @@ public record ExpiringState(@Nullable Duration lifetime) {
 
   /** Stores the state and postpones its expiry. */
   void set(Context<Row, Row> context, Row state) {
-    Long dueMs = null;
-    if (lifetime != null) {
-      dueMs = context.time().plus(lifetime).toEpochMilli();
-      Row stored = context.state();
-      if (stored != null && stored.get(1) instanceof Long earlierMs) {
-        context.cancelTimer(Instant.ofEpochMilli(earlierMs));
-        dueMs = Math.max(dueMs, earlierMs);
-      }
-      context.scheduleTimer(Instant.ofEpochMilli(dueMs));
+    if (lifetime == null) {
+      context.state(Row.of(state, null));
+      return;
     }
-    context.state(Row.of(state, dueMs));
+    long endMs = context.time().plus(lifetime).toEpochMilli();
+    long dueMs = endMs;
+    if (byArrival) {
+      endMs = Math.max(endMs, context.watermark().plus(lifetime).toEpochMilli());
+      dueMs = Math.max(endMs, context.arrivalTime().plus(lifetime).toEpochMilli());
+    }
+    Row stored = context.state();
+    if (stored != null && stored.get(1) instanceof Long earlierMs) {
+      context.cancelTimer(Instant.ofEpochMilli(earlierMs));
+      dueMs = Math.max(dueMs, earlierMs);
+      endMs = Math.max(endMs, stored.getLong(stored.size() - 1));
+    }
+    context.scheduleTimer(Instant.ofEpochMilli(dueMs));
+    context.state(endMs == dueMs ? Row.of(state, dueMs) : Row.of(state, dueMs, endMs));
+  }
+
+  /** Deletes the state before a row whose event time is past the key's lifetime. */
+  void expireBeforeRow(Context<Row, Row> context) {
+    Row stored = lifetime != null && byArrival ? context.state() : null;
+    if (stored != null
+        && stored.get(stored.size() - 1) instanceof Long endMs
+        && endMs <= context.time().toEpochMilli()) {
+      context.cancelTimer(Instant.ofEpochMilli(stored.getLong(1)));
+      context.state(null);
+      SortedRows.deleteUpTo(SortedRows.of(context), Long.MAX_VALUE);
+    }
   }
 
   /**

@@ -24,6 +24,7 @@ public record LagProcessor(List<Call> calls, ExpiringState state)
 
   @Override
   public void event(Row key, Row row, Context<Row, Row> context) {
+    state.expireBeforeRow(context);
     Context.SortedState<Row> history = SortedRows.of(context);
     long number = history.floor(Long.MAX_VALUE).orElse(0) + 1;
     history.put(number, Row.of(calls.stream().map(it -> it.argument().evaluate(row)).toArray()));

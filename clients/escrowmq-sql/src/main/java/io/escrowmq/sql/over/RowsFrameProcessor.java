@@ -20,7 +20,11 @@ public record RowsFrameProcessor(
 
   @Override
   public void event(Row key, Row row, Context<Row, Row> context) {
-    Row own = aggregates.partialOf(row, context.time().toEpochMilli());
+    state.expireBeforeRow(context);
+    // Aggregates keep values of the same time in arrival order.
+    Row own =
+        aggregates.partialOf(
+            row, state.byArrival() ? Long.MAX_VALUE : context.time().toEpochMilli());
     Row total;
     if (preceding.isEmpty()) {
       total = aggregates.merge(state.get(context, aggregates.empty()), own);

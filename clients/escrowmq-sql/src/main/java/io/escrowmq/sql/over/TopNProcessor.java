@@ -17,6 +17,7 @@ public record TopNProcessor(Ranking ranking, ExpiringState state)
 
   @Override
   public void event(Row key, Row row, Context<Row, Row> context) {
+    state.expireBeforeRow(context);
     Context.SortedState<Row> ranked = SortedRows.of(context);
     long rank = ranked.floor(Long.MAX_VALUE).orElse(0) + 1;
     while (rank > 1 && ranking.precedes(row, requireNonNull(ranked.get(rank - 1)))) {

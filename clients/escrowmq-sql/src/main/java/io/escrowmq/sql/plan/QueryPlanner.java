@@ -168,7 +168,7 @@ public final class QueryPlanner {
   /** Validates and converts a query that {@link QueryRewriter} has prepared. */
   PlannedQuery convert(SqlNode query) {
     try {
-      QueryValidator validator = new QueryValidator(functions, catalog);
+      QueryValidator validator = new QueryValidator(functions, catalog, settings.defects());
       SqlNode validated = validator.validate(query);
       return new PlannedQuery(
           new RelConverter(validator, catalog, cluster, positions).convert(validated),

@@ -2,6 +2,7 @@ package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.script.ScriptDefects;
 import java.util.List;
 import java.util.Locale;
 import org.apache.calcite.config.CalciteConnectionConfig;
@@ -11,6 +12,7 @@ import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
@@ -24,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * numbers and round decimals.
  */
 final class QueryValidator extends SqlValidatorImpl {
-  QueryValidator(FunctionRegistry functions, CalciteCatalogReader catalog) {
+  private final ScriptDefects defects;
+
+  QueryValidator(FunctionRegistry functions, CalciteCatalogReader catalog, ScriptDefects defects) {
     super(
         functions,
         catalog,
@@ -34,6 +38,16 @@ final class QueryValidator extends SqlValidatorImpl {
             .withCallRewrite(false)
             .withTypeCoercionEnabled(false)
             .withDefaultNullCollation(NullCollation.LOW));
+    this.defects = defects;
+  }
+
+  @Override
+  protected void validateQualifyClause(SqlSelect select) {
+    SqlNode condition = select.getQualify();
+    if (condition != null) {
+      select.setQualify(condition.accept(new QualifyNameResolver(this, select, defects)));
+    }
+    super.validateQualifyClause(select);
   }
 
   /** Returns a catalog that also knows Flink's names of types, for CAST. */

@@ -27,6 +27,7 @@ public final class ScriptSettings {
   private @Nullable ZoneId zone;
   private OnPoison onError = OnPoison.STOP;
   private @Nullable Duration idleAfter;
+  private @Nullable Boolean followClock;
   private @Nullable Duration forgetAfter;
 
   ScriptSettings() {}
@@ -55,6 +56,10 @@ public final class ScriptSettings {
     return Optional.ofNullable(idleAfter);
   }
 
+  public Optional<Boolean> followClock() {
+    return Optional.ofNullable(followClock);
+  }
+
   public Optional<Duration> forgetAfter() {
     return Optional.ofNullable(forgetAfter);
   }
@@ -78,12 +83,14 @@ public final class ScriptSettings {
                       .toUpperCase(Locale.ROOT));
       case "idle-after" ->
           idleAfter = value.equalsIgnoreCase("never") ? NEVER : parseDuration(value, position);
+      case "follow-clock" ->
+          followClock = Boolean.valueOf(TableOptions.oneOf(key, value, position, "true", "false"));
       case "forget-after" -> forgetAfter = parseDuration(value, position);
       default ->
           throw position.refuse(
               "unknown setting '"
                   + key
-                  + "'; the settings are table.local-time-zone, on-error, idle-after and forget-after");
+                  + "'; the settings are table.local-time-zone, on-error, idle-after, follow-clock and forget-after");
     }
   }
 

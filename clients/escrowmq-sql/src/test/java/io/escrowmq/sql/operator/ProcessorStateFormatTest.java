@@ -39,14 +39,20 @@ final class ProcessorStateFormatTest {
       new FrameAggregates(
           List.of(AggregateFunction.of(SqlKind.SUM, false, SqlTypes.BIGINT, ScriptPosition.START)),
           List.of(row -> row.get(0)));
-  private static final ExpiringState EXPIRING = new ExpiringState(Duration.ofMillis(5));
+  private static final ExpiringState EXPIRING = new ExpiringState(Duration.ofMillis(5), true);
   private static final Row SEVEN = Row.of(7L);
 
   /** Returns the state and the first entry of the sorted state after one input at millisecond 3. */
   private static <K> String stateAfter(Processor<K, Row, Row, Row> processor, K key, Row input) {
+    return stateAfter(processor, key, input, 3);
+  }
+
+  private static <K> String stateAfter(
+      Processor<K, Row, Row, Row> processor, K key, Row input, long arrivalMs) {
     List<String> parts = new ArrayList<>();
     Topology topology = Topology.of("format");
     topology.stream("in", RowFormat.INSTANCE)
+        .timestamps(row -> Instant.ofEpochMilli(3))
         .keyBy("all", row -> "", Format.text())
         .process(
             "state",
@@ -64,7 +70,7 @@ final class ProcessorStateFormatTest {
                   .ifPresent(it -> parts.add(it + "=" + HexFormat.of().formatHex(sorted.get(it))));
             },
             RowFormat.INSTANCE);
-    TestStreams.of(topology, Instant.ofEpochMilli(3)).send("in", input);
+    TestStreams.of(topology, Instant.ofEpochMilli(arrivalMs)).send("in", input);
     return String.join(" ", parts);
   }
 
@@ -79,7 +85,8 @@ final class ProcessorStateFormatTest {
     assertThat(stateAfter(new RowsFrameProcessor(SUM, OptionalLong.of(1), EXPIRING)))
         .isEqualTo("020408000210 1=0202020e");
     assertThat(
-            stateAfter(new RangeFrameProcessor(SUM, OptionalLong.empty(), new ExpiringState(null))))
+            stateAfter(
+                new RangeFrameProcessor(SUM, OptionalLong.empty(), new ExpiringState(null, false))))
         .isEqualTo("02040802020e00");
     assertThat(stateAfter(new RangeFrameProcessor(SUM, OptionalLong.of(9), EXPIRING)))
         .isEqualTo("none 3=0202020e");
@@ -97,6 +104,14 @@ final class ProcessorStateFormatTest {
                 new TopNProcessor(
                     new Ranking(Comparator.comparingInt(Row::size), 2, false), EXPIRING)))
         .isEqualTo("020408000210 1=0202020e");
+  }
+
+  @Test
+  void anOldRowAlsoStoresTheEndOfItsLifetime() {
+    assertThat(
+            stateAfter(
+                new RowsFrameProcessor(SUM, OptionalLong.empty(), EXPIRING), Row.of(), SEVEN, 4))
+        .isEqualTo("02060802020e02120210");
   }
 
   @Test

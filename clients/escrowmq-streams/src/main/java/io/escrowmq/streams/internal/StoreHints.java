@@ -12,6 +12,8 @@ import java.util.Set;
  *     the changelog in all later versions
  * @param commutativeStores the stores whose results are the same for any order of their events; see
  *     {@link OrderDependencyAnalyzer}
+ * @param arrivalExpiryStores the tables that keep the key of an old event for a whole lifetime; see
+ *     {@link KeyExpiry}
  * @param preloadedTables the topics of tables that are loaded first: the messages that exist at the
  *     application's first read are processed before all stream events
  * @param tableLoads the stores that need all messages of a table, even if a later version adds them
@@ -19,8 +21,8 @@ import java.util.Set;
 public record StoreHints(
     Set<String> changelogStores,
     Set<String> commutativeStores,
-    Set<String> preloadedTables,
-    TableLoads tableLoads) {
+    Set<String> arrivalExpiryStores,
+    Set<String> preloadedTables, TableLoads tableLoads) {
 
   /** Implemented by every topology. */
   public interface Provider {
@@ -28,7 +30,7 @@ public record StoreHints(
   }
 
   StoreHints() {
-    this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new TableLoads());
+    this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new TableLoads());
   }
 
   public static StoreHints of(Object topology) {

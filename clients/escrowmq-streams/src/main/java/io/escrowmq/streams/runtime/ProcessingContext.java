@@ -155,7 +155,7 @@ public final class ProcessingContext {
 
   /** Returns the time at which the message that caused the event was stored. */
   private long arrivedMs() {
-    return message != null ? message.storedMs() : ArrivalPosition.toMs(arrival.stamp());
+    return message != null ? message.storedMs() : arrivalMs();
   }
 
   /**
@@ -180,6 +180,11 @@ public final class ProcessingContext {
   /** Sets a slot's value. Null deletes the slot. */
   public void put(StateStore store, KeyState state, StateSlot slot, byte @Nullable [] value) {
     commitBatch.state.set(task.storePartition(store), state, slot, value);
+  }
+
+  /** Returns the store time of the input message that caused the event; the same in each replay. */
+  public long arrivalMs() {
+    return ArrivalPosition.toMs(arrival.stamp());
   }
 
   /**

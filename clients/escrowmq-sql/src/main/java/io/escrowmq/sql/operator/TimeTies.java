@@ -1,0 +1,72 @@
+package io.escrowmq.sql.operator;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Describes the rows that have the same event time because a step emitted them at the end of their
+ * window. The event time orders such rows only within groups that have one row for each window.
+ *
+ * @param uniqueKeys the keys that identify a row within its window, each as the {@linkplain
+ *     RelationColumn#origin origins} of its columns
+ * @param ofTotals whether the rows are results of aggregates, which have no finer time
+ */
+record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
+  /** Each row has its own event time. */
+  static final TimeTies NONE = new TimeTies(List.of(List.of()), false);
+
+  /** No known key identifies a row. */
+  static final TimeTies UNKEYED = new TimeTies(List.of(), false);
+
+  private static final int MAX_KEYS = 16;
+
+  TimeTies {
+    uniqueKeys = uniqueKeys.stream().distinct().limit(MAX_KEYS).toList();
+  }
+
+  /** Whether the event time orders the rows that agree in the given expressions. */
+  boolean areOrderedWithin(Collection<String> origins) {
+    return uniqueKeys.stream().anyMatch(origins::containsAll);
+  }
+
+  boolean exist() {
+    return !areOrderedWithin(List.of());
+  }
+
+  TimeTies withKey(List<String> origins) {
+    return new TimeTies(concat(uniqueKeys, List.of(origins)), ofTotals);
+  }
+
+  /** Returns the ties of rows that need a key of each of two inputs. */
+  TimeTies and(TimeTies other) {
+    List<List<String>> keys = new ArrayList<>();
+    uniqueKeys.forEach(own -> other.uniqueKeys.forEach(it -> keys.add(concat(own, it))));
+    return new TimeTies(keys, ofTotals && other.ofTotals);
+  }
+
+  /** Returns the ties among the rows that agree in the given expressions. */
+  TimeTies within(Collection<String> origins) {
+    return new TimeTies(
+        uniqueKeys.stream()
+            .map(key -> key.stream().filter(it -> !origins.contains(it)).toList())
+            .toList(),
+        ofTotals);
+  }
+
+  /** Follows columns that a step has given other origins. */
+  TimeTies renamed(List<RelationColumn> before, List<RelationColumn> after) {
+    List<String> origins = RelationColumn.origins(before);
+    return new TimeTies(
+        uniqueKeys.stream()
+            .filter(origins::containsAll)
+            .map(key -> key.stream().map(it -> after.get(origins.indexOf(it)).origin()).toList())
+            .toList(),
+        ofTotals);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+}
