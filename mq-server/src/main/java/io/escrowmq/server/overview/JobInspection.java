@@ -50,7 +50,7 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
               + job.name()
               + " lack late rows, which are in the topic "
               + topic
-              + ". Increase the WATERMARK interval, or 'idle-after' if producers pause",
+              + ". Increase the WATERMARK interval, or 'idle-after' if producers pause; for a feed that is behind, SET 'follow-clock' = 'false'",
           DetailsLink.job(job.name()));
     }
   }

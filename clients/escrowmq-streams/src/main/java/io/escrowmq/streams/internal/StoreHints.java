@@ -22,7 +22,8 @@ public record StoreHints(
     Set<String> changelogStores,
     Set<String> commutativeStores,
     Set<String> arrivalExpiryStores,
-    Set<String> preloadedTables, TableLoads tableLoads) {
+    Set<String> preloadedTables,
+    TableLoads tableLoads) {
 
   /** Implemented by every topology. */
   public interface Provider {

@@ -28,8 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class TrialPrinter {
   static final String LATE_HINT =
-      "increase the WATERMARK interval, or SET 'idle-after' if producers pause or"
-          + " send old timestamps";
+      "increase the WATERMARK interval, or SET 'idle-after' if producers pause, or"
+          + " 'follow-clock' = 'false' if they send old timestamps";
 
   private static final JsonMapper JSON = new JsonMapper();
 
