@@ -116,31 +116,33 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Run time. The server-side values are the ones spring-boot-dependencies manages, Netty excepted:
-         later Netty releases do not publish every native classifier. -->
-    <spring-boot.version>4.1.0</spring-boot.version>
+    <!-- Run time. The server-side values are the ones spring-boot-dependencies manages, or later patches of them. -->
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <!-- The newest patch of this module that resolves. -->
+    <spring-security-ldap.version>7.1.0</spring-security-ldap.version>
+    <tomcat.version>11.0.30</tomcat.version>
     <snakeyaml.version>2.6</snakeyaml.version>
     <!-- Applications only, with the JUnit that it has. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <junit-5.version>5.12.2</junit-5.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <jackson.version>3.1.4</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>3.1.9</jackson.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <logback.version>1.5.34</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.5.38</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <hikaricp.version>7.0.2</hikaricp.version>
     <jdbi.version>3.55.0</jdbi.version>
     <h2.version>2.4.240</h2.version>
     <checker-qual.version>3.55.1</checker-qual.version>
-    <postgresql.version>42.7.11</postgresql.version>
-    <mariadb.version>3.5.8</mariadb.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <flyway.version>12.4.0</flyway.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <grpc.version>1.80.0</grpc.version>
-    <protobuf.version>4.34.2</protobuf.version>
+    <grpc.version>1.84.1</grpc.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <californium.version>3.14.0</californium.version>
     <jraft.version>1.4.1</jraft.version>
@@ -437,6 +439,11 @@
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-csv</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-ldap</artifactId>
+        <version>${spring-security-ldap.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jdbi</groupId>

@@ -17,7 +17,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <jackson-2.version>2.21.4</jackson-2.version>
+    <jackson-2.version>2.21.9</jackson-2.version>
   </properties>
 
   <dependencies>
@@ -49,12 +49,12 @@
       <!-- Official producers can compress bodies with LZ4 or Zstandard. -->
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <version>1.10.3</version>
+      <version>1.10.4</version>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>1.5.7-6</version>
+      <version>1.5.7-29</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

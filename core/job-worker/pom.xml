@@ -14,6 +14,22 @@
   <name>EscrowMQ :: job-worker</name>
   <description>The child processes of a server that plan and run SQL jobs. A separate program, so that no query can take the heap of the broker.</description>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- Later patches of libraries that Calcite brings. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>2.18.13</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.16.1</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

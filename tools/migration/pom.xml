@@ -18,8 +18,39 @@
     <!-- Like applications, the tests also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <netty.version>4.1.130.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- Later patches of the parsers that RocketMQ's client brings. -->
+      <dependency>
+        <groupId>com.alibaba</groupId>
+        <artifactId>fastjson</artifactId>
+        <version>1.2.84</version>
+      </dependency>
+      <dependency>
+        <groupId>com.alibaba.fastjson2</groupId>
+        <artifactId>fastjson2</artifactId>
+        <version>2.0.66</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.10.4</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-29</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>2.18.13</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
