@@ -46,7 +46,7 @@ final class ScriptCompiler {
 
   ScriptCompiler(
       String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
-    FunctionRegistry functions = new FunctionRegistry();
+    FunctionRegistry functions = new FunctionRegistry(script.timePrecision());
     javaFunctions.forEach(it -> functions.add(declaration(it)));
     this.script = script;
     this.defects = script.settings().defects();

@@ -173,7 +173,7 @@ public final class SqlTrial {
             statements.addAll(ScriptParser.parse(Sql.describe(name, messages)).tables());
           }
         });
-    return new ParsedScript(script.settings(), statements);
+    return new ParsedScript(script.settings(), statements, script.timePrecision());
   }
 
   public List<SqlOutput> outputs() {

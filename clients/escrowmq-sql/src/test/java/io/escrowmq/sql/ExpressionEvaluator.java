@@ -1,6 +1,8 @@
 package io.escrowmq.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
@@ -8,6 +10,7 @@ import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.plan.QueryPlanner;
 import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.row.ScalarText;
+import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ParsedScript;
 import io.escrowmq.sql.script.ScriptParser;
 import io.escrowmq.sql.script.ScriptStatement;
@@ -24,11 +27,31 @@ final class ExpressionEvaluator {
 
   ExpressionEvaluator(String declarations) {
     ParsedScript script = ScriptParser.parse(declarations);
-    FunctionRegistry functions = new FunctionRegistry();
+    FunctionRegistry functions = new FunctionRegistry(script.timePrecision());
     planner = new QueryPlanner(functions, script.settings());
     compiler = new ExpressionCompiler(functions, script.settings());
     reader =
         new MessageReader(planner.addTable(script.tables().get(0)), script.settings(), compiler);
+  }
+
+  /** Compares a result with a value, or with "error: " and a part of the cause. */
+  static void assertResult(String actual, String expected) {
+    if (expected.startsWith("error: ")) {
+      assertThat(actual).startsWith("error: ").contains(expected.substring("error: ".length()));
+    } else {
+      assertThat(actual).isEqualTo(expected);
+    }
+  }
+
+  /** Also accepts "refused: " and a part of the reason, for an expression that does not compile. */
+  void assertResult(String sql, String json, String expected) {
+    if (expected.startsWith("refused: ")) {
+      assertThatThrownBy(() -> compile(sql))
+          .isInstanceOf(InvalidScriptException.class)
+          .hasMessageContaining(expected.substring("refused: ".length()));
+    } else {
+      assertResult(compile(sql).apply(json), expected);
+    }
   }
 
   /**

@@ -127,7 +127,7 @@ class ExpressionsTest {
   void theReferenceNamesEveryFunction() throws IOException {
     assertThat(Files.readString(Path.of("../../docs/sql-reference.md")))
         .contains(
-            new FunctionRegistry()
+            new FunctionRegistry(3)
                 .scalarNames().stream()
                     .filter(it -> it.matches("\\w+") && !it.equals("ITEM"))
                     .toList());

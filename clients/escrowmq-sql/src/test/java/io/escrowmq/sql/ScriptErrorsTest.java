@@ -120,6 +120,7 @@ class ScriptErrorsTest {
     List<String> scripts =
         List.of(
             "CREATE TABLE u ( a ROW < b ARRAY < INT > > , p STRING METADATA FROM 'tag' , c AS UPPER ( p ) ) WITH ( 'tags' = '+/x' ) ; INSERT INTO o SELECT c , e FROM u CROSS JOIN UNNEST ( u.a.b ) AS x ( e ) WHERE e IN ( 1 , NULL )",
+            "INSERT INTO o SELECT LISTAGG ( DISTINCT JSON_VALUE ( k , '$.a' RETURNING CHAR ( 3 ) DEFAULT 'x' ON EMPTY NULL ON ERROR ) , ';' ) AS a , MAX ( TO_TIMESTAMP_LTZ ( v , 6 ) ) AS b , MIN ( TO_DATE ( CONVERT_TZ ( ts , 'UTC' , k ) , 'yyyyMMdd' ) ) AS c , VAR_POP ( v ) AS d FROM t",
             "INSERT INTO o SELECT k , SUM ( CASE WHEN v > 0 THEN ROUND ( v , 1 ) END ) AS s FROM TABLE ( HOP ( TABLE t , DESCRIPTOR ( ts ) , INTERVAL '1' HOUR , INTERVAL '2' HOUR ) ) GROUP BY k , window_start , window_end",
             "INSERT INTO o SELECT * FROM t MATCH_RECOGNIZE ( PARTITION BY k ORDER BY ts MEASURES COUNT ( * ) AS n AFTER MATCH SKIP TO LAST B PATTERN ( A { 2 , } B ) WITHIN INTERVAL '1' HOUR DEFINE B AS B.v > PREV ( A.v , 1 ) )");
     Random random = TestSeeds.random();

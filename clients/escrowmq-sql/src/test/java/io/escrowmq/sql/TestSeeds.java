@@ -3,10 +3,10 @@ package io.escrowmq.sql;
 import java.util.Random;
 
 /** The seed of random tests. */
-final class TestSeeds {
+public final class TestSeeds {
   private TestSeeds() {}
 
-  static Random random() {
+  public static Random random() {
     long seed = Long.getLong("escrowmq.seed", new Random().nextLong());
     System.out.println("escrowmq.seed=" + seed);
     return new Random(seed);

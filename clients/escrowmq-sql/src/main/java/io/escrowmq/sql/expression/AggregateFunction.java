@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class AggregateFunction {
   public static final int MAX_DISTINCT_VALUES = 1_000;
 
+  /** The aggregates that order their values by event time. */
+  public static final Set<SqlKind> TIME_ORDERED =
+      Set.of(SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE, SqlKind.LISTAGG);
+
   private static final Set<SqlKind> SUMMING = Set.of(SqlKind.COUNT, SqlKind.SUM, SqlKind.AVG);
   private static final Set<SqlKind> SELECTING =
       Set.of(SqlKind.MIN, SqlKind.MAX, SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE);
@@ -44,16 +48,19 @@ public final class AggregateFunction {
   /** Throws {@link IllegalArgumentException} if the aggregate is not supported. */
   public static AggregateFunction of(
       SqlKind kind, boolean distinct, RelDataType resultType, ScriptPosition position) {
-    if (!SUMMING.contains(kind) && !SELECTING.contains(kind)) {
+    if (!SUMMING.contains(kind)
+        && !SELECTING.contains(kind)
+        && !VarianceAccumulator.KINDS.contains(kind)
+        && kind != SqlKind.LISTAGG) {
       throw new IllegalArgumentException(
           "the aggregate "
               + kind
-              + " is not supported; use COUNT, SUM, AVG, MIN, MAX, FIRST_VALUE or LAST_VALUE");
+              + " is not supported; docs/sql-reference.md lists the aggregates");
     }
     if (distinct && kind == SqlKind.LAST_VALUE) {
       throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT");
     }
-    return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType, position);
+    return new AggregateFunction(kind, distinct && !SELECTING.contains(kind), resultType, position);
   }
 
   /** Whether the result is the same for any order of the values. */
@@ -62,7 +69,15 @@ public final class AggregateFunction {
   }
 
   public boolean usesTime() {
-    return kind == SqlKind.FIRST_VALUE || kind == SqlKind.LAST_VALUE;
+    return TIME_ORDERED.contains(kind);
+  }
+
+  /**
+   * Whether the accumulator is the list of distinct values. LISTAGG removes duplicates itself,
+   * because it needs their times.
+   */
+  private boolean collectsValues() {
+    return distinct && kind != SqlKind.LISTAGG;
   }
 
   public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
@@ -74,7 +89,9 @@ public final class AggregateFunction {
         && number.precision() - number.scale() > type.getPrecision() - type.getScale()) {
       throw overflow();
     }
-    return value == null ? state : merge(state, distinct ? List.of(value) : single(value, timeMs));
+    return value == null
+        ? state
+        : merge(state, collectsValues() ? List.of(value) : single(value, timeMs));
   }
 
   private Object single(Object value, long timeMs) {
@@ -82,6 +99,8 @@ public final class AggregateFunction {
       case COUNT -> 1L;
       case AVG -> Row.of(1L, value instanceof Long integer ? BigDecimal.valueOf(integer) : value);
       case FIRST_VALUE, LAST_VALUE -> Row.of(timeMs, value);
+      case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP -> VarianceAccumulator.of(value);
+      case LISTAGG -> ListAccumulator.of(value, timeMs, position);
       default -> value;
     };
   }
@@ -91,7 +110,7 @@ public final class AggregateFunction {
       return earlier == null ? later : earlier;
     }
     try {
-      return distinct ? union((List<?>) earlier, (List<?>) later) : combine(earlier, later);
+      return collectsValues() ? union((List<?>) earlier, (List<?>) later) : combine(earlier, later);
     } catch (ArithmeticException | IllegalArgumentException e) {
       throw overflow();
     }
@@ -104,6 +123,9 @@ public final class AggregateFunction {
       case FIRST_VALUE -> head(earlier) <= head(later) ? earlier : later;
       case LAST_VALUE -> head(earlier) > head(later) ? earlier : later;
       case AVG -> Row.of(head(earlier) + head(later), sum(payload(earlier), payload(later)));
+      case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP ->
+          VarianceAccumulator.merge((Row) earlier, (Row) later, kind, type);
+      case LISTAGG -> ListAccumulator.merge((List<?>) earlier, (List<?>) later, distinct, position);
       default -> sum(earlier, later);
     };
   }
@@ -158,13 +180,16 @@ public final class AggregateFunction {
     }
     try {
       Object total =
-          distinct
+          collectsValues()
               ? ((List<?>) state)
                   .stream().map(it -> single(it, 0)).reduce(this::combine).orElseThrow()
               : state;
       return switch (kind) {
         case AVG -> average(payload(total), head(total));
         case FIRST_VALUE, LAST_VALUE -> payload(total);
+        case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP ->
+            VarianceAccumulator.result((Row) total, kind, type);
+        case LISTAGG -> ListAccumulator.result((List<?>) total);
         default -> total;
       };
     } catch (ArithmeticException | IllegalArgumentException e) {

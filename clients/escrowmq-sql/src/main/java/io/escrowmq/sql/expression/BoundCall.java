@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class BoundCall {
   private final RexCall call;
   private final ScriptSettings settings;
+  private final FunctionRegistry functions;
   private final List<Expression> operands;
 
   /** A function of one value that is not NULL. */
@@ -56,6 +57,7 @@ final class BoundCall {
   BoundCall(RexCall call, ExpressionCompiler compiler) {
     this.call = call;
     this.settings = compiler.settings();
+    this.functions = compiler.functions();
     this.operands = call.getOperands().stream().map(compiler::compile).toList();
   }
 
@@ -115,8 +117,16 @@ final class BoundCall {
         ScriptPosition.of(call), "this " + (name().length() > 2 ? name() : "operation"));
   }
 
+  RelDataType finestTimeType() {
+    return functions.timeType(SqlTypes.MAX_TIME_PRECISION);
+  }
+
   ScalarText scalarText() {
     return new ScalarText(settings.zone(), 0);
+  }
+
+  void addDefect(String reason) {
+    settings.defects().add(ScriptPosition.of(call), reason);
   }
 
   InvalidScriptException refuse(String reason) {

@@ -16,11 +16,10 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.apache.calcite.avatica.util.ByteString;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.type.SqlTypeName;
 
 /** CAST and TRY_CAST. */
 final class CastFunctions {
-  private static final DateTimeFormatter LOCAL_TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
   private CastFunctions() {}
 
@@ -46,21 +45,36 @@ final class CastFunctions {
     if (call.kind(0) == ValueKind.NULL) {
       return value -> value;
     } else if (to == ValueKind.STRING) {
-      Function<Object, String> printer = printer(call);
-      boolean isNumber = call.kind(0).isNumber();
-      return value ->
-          target.getPrecision() < 0 || isNumber
-              ? SqlValues.varchar(printer.apply(value), target)
-              : StringFunctions.slice(printer.apply(value), 0, target.getPrecision());
+      return toText(call);
     } else if (call.kind(0) == ValueKind.STRING) {
       return parser(call);
     } else if (to.isNumber()) {
       return toNumber(call);
-    } else if (to == call.kind(0)) {
+    } else if (to == call.kind(0) && to != ValueKind.TIMESTAMP) {
       Expression assigned = TypeConverter.assign(row -> row.get(0), call.type(0), target);
       return value -> assigned.evaluate(Row.of(value));
     }
     return betweenTimes(call);
+  }
+
+  private static BoundCall.Unary<Object> toText(BoundCall call) {
+    RelDataType target = call.resultType();
+    Function<Object, String> printer = printer(call);
+    boolean truncates = target.getPrecision() >= 0 && !call.kind(0).isNumber();
+    return value ->
+        fit(
+            truncates
+                ? StringFunctions.slice(printer.apply(value), 0, target.getPrecision())
+                : printer.apply(value),
+            target);
+  }
+
+  /** Checks the length of a string, and pads a CHAR(n) with spaces. */
+  private static String fit(String text, RelDataType type) {
+    SqlValues.varchar(text, type);
+    return type.getSqlTypeName() == SqlTypeName.CHAR
+        ? text + " ".repeat(type.getPrecision() - text.codePointCount(0, text.length()))
+        : text;
   }
 
   private static Function<Object, String> printer(BoundCall call) {
@@ -70,20 +84,27 @@ final class CastFunctions {
       case BYTES -> value -> ScalarText.decode(((ByteString) value).getBytes());
       case TIMESTAMP -> {
         ZoneId zone = call.zone();
-        yield value -> LOCAL_TIME.format(Timestamps.inZone((Long) value, zone));
+        DateTimeFormatter format =
+            DateTimeFormatter.ofPattern(
+                "uuuu-MM-dd HH:mm:ss"
+                    + (type.getPrecision() == 0 ? "" : "." + "S".repeat(type.getPrecision())),
+                Locale.ROOT);
+        yield value -> format.format(Timestamps.inZone(value, zone));
       }
       case INTEGER, DECIMAL, DOUBLE, STRING, DATE -> value -> ScalarText.ISO.print(value, type);
       default -> throw unsupported(call);
     };
   }
 
-  private static BoundCall.Unary<Object> parser(BoundCall call) {
+  /** Returns the conversion of a string to the type of the call. */
+  static BoundCall.Unary<Object> parser(BoundCall call) {
     RelDataType target = call.resultType();
     ScalarText scalars = call.scalarText();
     return switch (ValueKind.of(target)) {
+      case STRING -> value -> fit((String) value, target);
       case DECIMAL -> value -> SqlValues.rounded(ScalarText.parseNumber((String) value), target);
       case BYTES -> value -> new ByteString(((String) value).getBytes(UTF_8));
-      case TIMESTAMP -> value -> Timestamps.parse(((String) value).strip(), scalars.zone());
+      case TIMESTAMP -> value -> Timestamps.parse(((String) value).strip(), scalars.zone(), target);
       case BOOLEAN, INTEGER, DOUBLE, DATE -> value -> scalars.parse((String) value, target);
       default -> throw unsupported(call);
     };
@@ -104,11 +125,16 @@ final class CastFunctions {
     if (!call.kind(0).isTime() || !ValueKind.of(call.resultType()).isTime()) {
       throw unsupported(call);
     }
+    if (call.kind(0) == ValueKind.of(call.resultType())) {
+      return value -> Timestamps.value(Timestamps.instant(value), call.resultType());
+    }
     ZoneId zone = call.zone();
     if (call.kind(0) == ValueKind.DATE) {
-      return value -> Timestamps.of(LocalDate.ofEpochDay((Long) value).atStartOfDay(zone));
+      return value ->
+          Timestamps.value(
+              LocalDate.ofEpochDay((Long) value).atStartOfDay(zone).toInstant(), call.resultType());
     }
-    return value -> Timestamps.inZone((Long) value, zone).toLocalDate().toEpochDay();
+    return value -> Timestamps.inZone(value, zone).toLocalDate().toEpochDay();
   }
 
   private static InvalidScriptException unsupported(BoundCall call) {

@@ -13,6 +13,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.type.ReturnTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,8 @@ final class ComparisonFunctions {
           ? Comparator.comparingDouble(it -> ((Number) it).doubleValue())
           : Comparator.comparing(SqlValues::toDecimal);
     } else if (isTimeAndText(call, first, second)) {
-      Object time = call.scalarText().parse(call.constant(second), call.type(first));
+      RelDataType type = call.kind(first) == ValueKind.DATE ? SqlTypes.DATE : call.finestTimeType();
+      Object time = call.scalarText().parse(call.constant(second), type);
       return (left, right) ->
           SqlValues.compare(
               left instanceof String ? time : left, right instanceof String ? time : right);

@@ -38,6 +38,10 @@ public final class ExpressionCompiler {
     this.settings = settings;
   }
 
+  FunctionRegistry functions() {
+    return functions;
+  }
+
   ScriptSettings settings() {
     return settings;
   }
@@ -126,7 +130,8 @@ public final class ExpressionCompiler {
           case TIMESTAMP ->
               Timestamps.parse(
                   String.valueOf(literal.getValueAs(TimestampString.class)),
-                  settings.requireZone(ScriptPosition.UNKNOWN, "a TIMESTAMP literal"));
+                  settings.requireZone(ScriptPosition.UNKNOWN, "a TIMESTAMP literal"),
+                  literal.getType());
           default ->
               throw ScriptPosition.UNKNOWN.refuse(
                   "the type "

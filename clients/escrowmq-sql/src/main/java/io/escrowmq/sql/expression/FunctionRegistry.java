@@ -1,8 +1,10 @@
 package io.escrowmq.sql.expression;
 
+import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +44,18 @@ public final class FunctionRegistry implements SqlOperatorTable {
   public static final SqlOperator TIMESTAMP_DIFF =
       operator("TIMESTAMPDIFF", "STRING, TIMESTAMP|DATE, TIMESTAMP|DATE", ReturnTypes.BIGINT);
 
+  /** JSON_VALUE with all its clauses as operands; see {@link JsonFunctions}. */
+  public static final SqlOperator JSON_VALUE =
+      operator("JSON_VALUE", "ANY, ANY, ANY, ANY, ANY, ANY", binding -> binding.getOperandType(3));
+
+  /**
+   * The built-in functions that a Java function of the same name replaces, because a release
+   * allowed these names. Every further built-in function belongs here, unless its name is a
+   * reserved word.
+   */
+  private static final Set<String> REPLACEABLE =
+      Set.of("TO_DATE", "CONVERT_TZ", "LISTAGG", "STDDEV", "VARIANCE");
+
   private static final Set<String> NONDETERMINISTIC =
       Set.of(
           "NOW",
@@ -59,21 +73,37 @@ public final class FunctionRegistry implements SqlOperatorTable {
   private final Map<String, Function<BoundCall, Expression>> implementations = new HashMap<>();
   private final Map<String, SqlOperator> operators = new HashMap<>();
 
-  public FunctionRegistry() {
+  private final Set<String> javaNames = new HashSet<>();
+  private final int timePrecision;
+
+  public FunctionRegistry(int timePrecision) {
+    this.timePrecision = timePrecision;
     LogicFunctions.register(this);
     ComparisonFunctions.register(this);
     NumberFunctions.register(this);
     StringFunctions.register(this);
     RegexFunctions.register(this);
     TimeFunctions.register(this);
+    TimeConversionFunctions.register(this);
+    JsonFunctions.register(this);
     CollectionFunctions.register(this);
     CastFunctions.register(this);
     AggregateOperators.ALL.forEach(this::declare);
     declare(IN_LIST);
+    declare(JSON_VALUE);
     declare(TIMESTAMP_DIFF);
     declare(SqlLibraryOperators.TRY_CAST);
     declare(SqlLibraryOperators.ILIKE);
     declare(SqlLibraryOperators.NOT_ILIKE);
+  }
+
+  /**
+   * Returns the type of a time that is converted from text or a number with the given decimal
+   * places of a second. The type is finer than TIMESTAMP(3) only if the script names a finer type,
+   * so that the results and state signatures of a script in milliseconds stay in milliseconds.
+   */
+  public RelDataType timeType(int digits) {
+    return SqlTypes.timestamp(Math.max(SqlTypes.MILLIS_PRECISION, Math.min(digits, timePrecision)));
   }
 
   private void declare(SqlOperator operator) {
@@ -125,7 +155,7 @@ public final class FunctionRegistry implements SqlOperatorTable {
    */
   public void add(JavaFunction function) {
     String name = function.name().toUpperCase(Locale.ROOT);
-    if (isKnown(name)) {
+    if (!javaNames.add(name) || (isKnown(name) && !REPLACEABLE.contains(name))) {
       throw new IllegalArgumentException(
           "there already is a function " + name + "; give the Java function another name");
     }
@@ -171,8 +201,12 @@ public final class FunctionRegistry implements SqlOperatorTable {
               name
                   + " is not supported; use EXTRACT(EPOCH FROM ts) or TO_TIMESTAMP_LTZ(seconds, 0)";
           case "LEAD" -> "LEAD is not supported; use LAG or MATCH_RECOGNIZE";
-          case "JSON_VALUE", "JSON_QUERY", "JSON_OBJECT" ->
-              name + " is not supported; declare nested JSON as ROW, ARRAY or MAP";
+          case "WITHIN GROUP" ->
+              "WITHIN GROUP is not supported; remove it, because LISTAGG orders its values by event time";
+          case "STRING_AGG", "GROUP_CONCAT" -> name + " is not supported; use LISTAGG";
+          case "JSON_QUERY", "JSON_OBJECT" ->
+              name
+                  + " is not supported; use JSON_VALUE, or declare nested JSON as ROW, ARRAY or MAP";
           default ->
               name
                   + " is not a supported function here; see docs/sql-reference.md for the list, or add a Java function";

@@ -6,15 +6,16 @@ import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.sql.row.ValueKind;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalUnit;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.apache.calcite.rel.type.RelDataType;
 
 /**
  * Functions of times and dates. Calendar fields use the script's time zone; no function reads a
@@ -22,7 +23,7 @@ import java.util.function.ToLongFunction;
  */
 final class TimeFunctions {
   /** Converts between the values of a TIMESTAMP or DATE operand and calendar times. */
-  private record Calendar(boolean isDate, ZoneId zone) {
+  record Calendar(boolean isDate, ZoneId zone) {
     static Calendar of(BoundCall call, int operand, boolean needsZone) {
       if (!call.kind(operand).isTime()) {
         throw call.refuseTypes();
@@ -31,17 +32,28 @@ final class TimeFunctions {
       return new Calendar(isDate, needsZone && !isDate ? call.zone() : ZoneOffset.UTC);
     }
 
-    ZonedDateTime time(long value) {
-      return Timestamps.inZone(isDate ? value * Timestamps.DAY_MS : value, zone);
+    ZonedDateTime time(Object value) {
+      return isDate
+          ? LocalDate.ofEpochDay((Long) value).atStartOfDay(zone)
+          : Timestamps.inZone(value, zone);
     }
 
-    long value(ZonedDateTime time) {
-      long timeMs = Timestamps.of(time);
-      if (isDate && timeMs % Timestamps.DAY_MS != 0) {
-        throw new IllegalArgumentException(
-            "a DATE changes only by whole days; CAST it to TIMESTAMP(3)");
+    Object value(ZonedDateTime time, RelDataType type) {
+      if (isDate) {
+        if (!time.toLocalTime().equals(LocalTime.MIDNIGHT)) {
+          throw new IllegalArgumentException(
+              "a DATE changes only by whole days; CAST it to TIMESTAMP(3)");
+        }
+        return Timestamps.checkedDate(time.toLocalDate().toEpochDay());
       }
-      return isDate ? timeMs / Timestamps.DAY_MS : timeMs;
+      Object value = Timestamps.value(time.toInstant(), type);
+      if (!Timestamps.instant(value).equals(time.toInstant())) {
+        throw new IllegalArgumentException(
+            "the result has more decimal places than "
+                + SqlTypes.name(type)
+                + "; CAST the time to a higher precision first");
+      }
+      return value;
     }
   }
 
@@ -65,18 +77,7 @@ final class TimeFunctions {
     }
     functions.implement("TIMESTAMPADD", call -> add(call, 2, 1, unit(call.constant(0)), 1));
     functions.implement("TIMESTAMPDIFF", TimeFunctions::difference);
-    functions.define(
-        "DATE_FORMAT",
-        "TIMESTAMP|DATE, STRING",
-        SqlTypes.STRING,
-        call -> {
-          DateTimeFormatter format = TimePatternCompiler.printer(call.constant(1));
-          Calendar calendar = Calendar.of(call, 0, true);
-          return call.unary((Long value) -> format.format(calendar.time(value)));
-        });
-    functions.define("TO_TIMESTAMP", "STRING, STRING?", SqlTypes.TIMESTAMP, TimeFunctions::parse);
-    functions.define(
-        "TO_TIMESTAMP_LTZ", "NUMBER, INTEGER", SqlTypes.TIMESTAMP, TimeFunctions::fromEpoch);
+
     functions.define(
         "PROCTIME",
         "",
@@ -101,6 +102,7 @@ final class TimeFunctions {
           case "HOUR" -> ZonedDateTime::getHour;
           case "MINUTE" -> ZonedDateTime::getMinute;
           case "SECOND" -> ZonedDateTime::getSecond;
+
           case "EPOCH" -> ZonedDateTime::toEpochSecond;
           default ->
               throw call.refuse(
@@ -109,8 +111,7 @@ final class TimeFunctions {
                       + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, DOY, DOW, ISODOW, HOUR, MINUTE, SECOND or EPOCH");
         };
     Calendar calendar = Calendar.of(call, operand, !name.equals("EPOCH") && !name.equals("SECOND"));
-    return BoundCall.map(
-        call.operand(operand), (Long value) -> field.applyAsLong(calendar.time(value)));
+    return BoundCall.map(call.operand(operand), value -> field.applyAsLong(calendar.time(value)));
   }
 
   private static TemporalUnit unit(String name) {
@@ -119,11 +120,13 @@ final class TimeFunctions {
           ChronoUnit.valueOf(name + "S");
       case "QUARTER" -> IsoFields.QUARTER_YEARS;
       case "MILLISECOND" -> ChronoUnit.MILLIS;
+      case "MICROSECOND" -> ChronoUnit.MICROS;
+      case "NANOSECOND" -> ChronoUnit.NANOS;
       default ->
           throw new IllegalArgumentException(
               "the unit "
                   + name
-                  + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, HOUR, MINUTE, SECOND or MILLISECOND");
+                  + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, HOUR, MINUTE, SECOND, MILLISECOND, MICROSECOND or NANOSECOND");
     };
   }
 
@@ -143,8 +146,11 @@ final class TimeFunctions {
       throw call.refuseTypes();
     }
     Calendar calendar = Calendar.of(call, time, unit.isDateBased());
-    if (!calendar.isDate() && unit.isTimeBased()) {
-      long unitMs = unit.getDuration().toMillis() * sign;
+    long unitMs = unit.getDuration().toMillis() * sign;
+    if (!calendar.isDate()
+        && unit.isTimeBased()
+        && unitMs != 0
+        && call.type(time).getPrecision() == SqlTypes.MILLIS_PRECISION) {
       return BoundCall.combine(
           call.operand(time),
           call.operand(amount),
@@ -154,7 +160,8 @@ final class TimeFunctions {
     return BoundCall.combine(
         call.operand(time),
         call.operand(amount),
-        (Long value, Long count) -> calendar.value(calendar.time(value).plus(count * sign, unit)));
+        (Object value, Long count) ->
+            calendar.value(calendar.time(value).plus(count * sign, unit), call.resultType()));
   }
 
   private static Expression difference(BoundCall call) {
@@ -166,7 +173,7 @@ final class TimeFunctions {
     return BoundCall.combine(
         call.operand(1),
         call.operand(2),
-        (Long from, Long to) ->
+        (from, to) ->
             SqlValues.integer(
                 unit.between(calendar.time(from), calendar.time(to)), call.resultType()));
   }
@@ -176,11 +183,12 @@ final class TimeFunctions {
     String name = call.constant(1);
     TemporalUnit unit = unit(name);
     Calendar calendar = Calendar.of(call, 0, unit.getDuration().toHours() > 0);
-    return call.unary((Long value) -> {
+    return call.unary(value -> {
       ZonedDateTime time = calendar.time(value);
       ZonedDateTime start = startOf(time, name, unit);
       return calendar.value(
-          up && start.isBefore(time) ? startOf(start.plus(1, unit), name, unit) : start);
+          up && start.isBefore(time) ? startOf(start.plus(1, unit), name, unit) : start,
+          call.resultType());
     });
   }
 
@@ -198,28 +206,5 @@ final class TimeFunctions {
           default -> day;
         };
     return first.atStartOfDay(time.getZone());
-  }
-
-  private static Expression parse(BoundCall call) {
-    ZoneId zone = call.zone();
-    if (call.size() == 1) {
-      return call.unary((String text) -> Timestamps.parse(text.strip(), zone));
-    }
-    ToLongFunction<String> parser = TimePatternCompiler.parser(call.constant(1), zone);
-    return call.unary(parser::applyAsLong);
-  }
-
-  private static Expression fromEpoch(BoundCall call) {
-    long unitMs =
-        switch (call.constant(1)) {
-          case "0" -> 1_000;
-          case "3" -> 1;
-          default ->
-              throw call.refuse("the precision must be 0 for seconds, or 3 for milliseconds");
-        };
-    return call.unary(number ->
-        unitMs == 1 && number instanceof Long millis
-            ? Timestamps.checked(millis)
-            : Timestamps.ofEpoch(SqlValues.toDecimal(number), unitMs));
   }
 }

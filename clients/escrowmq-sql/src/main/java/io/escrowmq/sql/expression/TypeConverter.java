@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The implicit conversions of INSERT, UNION ALL, CASE and function arguments, which never round a
- * decimal.
+ * decimal or a time.
  */
 public final class TypeConverter {
   private TypeConverter() {}
@@ -38,6 +38,12 @@ public final class TypeConverter {
     }
     return switch (ValueKind.of(to)) {
       case STRING -> BoundCall.map(value, (String text) -> SqlValues.varchar(text, to));
+      case TIMESTAMP -> {
+        if (from.getPrecision() > to.getPrecision()) {
+          throw lossy(from, to, "truncate");
+        }
+        yield value;
+      }
       case ARRAY -> array(value, element(from.getComponentType(), to.getComponentType()));
       case MAP -> map(value, element(from.getValueType(), to.getValueType()));
       case ROW -> BoundCall.<Row>map(value, row(from, to)::apply);
@@ -58,13 +64,7 @@ public final class TypeConverter {
       return BoundCall.map(value, (Number number) -> number.doubleValue());
     }
     if (ValueKind.of(from) == ValueKind.DOUBLE || from.getScale() > to.getScale()) {
-      throw new IllegalArgumentException(
-          SqlTypes.name(from)
-              + " would lose decimal places as "
-              + SqlTypes.name(to)
-              + "; round it with CAST(... AS "
-              + SqlTypes.name(to)
-              + ")");
+      throw lossy(from, to, "round");
     }
     return BoundCall.map(value, number -> SqlValues.exact(SqlValues.toDecimal(number), to));
   }
@@ -102,6 +102,12 @@ public final class TypeConverter {
                     it.getType(),
                     to.getFieldList().get(it.getIndex()).getType()))
             .toList());
+  }
+
+  private static IllegalArgumentException lossy(RelDataType from, RelDataType to, String verb) {
+    return new IllegalArgumentException(
+        "%s would lose decimal places as %s; %s it with CAST(... AS %2$s)"
+            .formatted(SqlTypes.name(from), SqlTypes.name(to), verb));
   }
 
   private static IllegalArgumentException mismatch(RelDataType from, RelDataType to) {

@@ -1,5 +1,6 @@
 package io.escrowmq.sql.operator;
 
+import io.escrowmq.sql.expression.AggregateFunction;
 import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
@@ -59,6 +60,11 @@ final class AggregateTranslator implements OperatorTranslator {
     private final int orderColumn;
 
     Aggregation(Aggregate aggregate, TranslationContext context) {
+      aggregate.getAggCallList().stream()
+          .map(it -> it.getAggregation().getKind())
+          .filter(AggregateFunction.TIME_ORDERED::contains)
+          .forEach(
+              it -> EventTimePrecision.requireMillis(aggregate.getInput(), it.name(), context));
       Optional<RelNode> deferred = DeferredWindowAssignment.inputOf(aggregate);
       ImmutableBitSet read = ImmutableBitSet.of(RelOptUtil.getAllFields(aggregate));
       List<SqlKind> ordered =

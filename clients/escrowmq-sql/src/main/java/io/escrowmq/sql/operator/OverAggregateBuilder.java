@@ -12,6 +12,7 @@ import io.escrowmq.sql.over.RowsFrameProcessor;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SortedRows;
+import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexWindow;
@@ -66,7 +68,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
     Keyed<Row, Row> rows = input.keyBy(store);
     if (!input.isByArrival()) {
       rows =
-          (input.window().orderKeys.size() > 1
+          (input.window().orderKeys.size() > 1 || SqlTypes.isFinerThanMillis(timeType())
                   ? rows.inOrder(relation.grace(), input.order())
                   : rows.inOrder(relation.grace()))
               .late(context.lateTopic(), input.stored().lateFormat(store, context));
@@ -93,6 +95,10 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
 
   private String origin(RexOver call) {
     return (call.isDistinct() ? "DISTINCT " : "") + input.origin(call);
+  }
+
+  private RelDataType timeType() {
+    return input.window().orderKeys.get(0).left.getType();
   }
 
   private boolean hasFrame() {
@@ -175,6 +181,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
       throw ScriptPosition.UNKNOWN.refuse(
           "RANGE, which is the default frame, needs the WATERMARK column as its only order; remove the other columns, or write ROWS BETWEEN ... PRECEDING AND CURRENT ROW");
     }
+    EventTimePrecision.requireMillis(timeType(), "unlike ROWS, the default frame RANGE");
     return new RangeFrameProcessor(
         aggregates,
         preceding(),
@@ -182,6 +189,12 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
   }
 
   private Expression argument(RexOver call) {
+    if (call.isA(SqlKind.LISTAGG) && call.getOperands().size() == 2) {
+      Expression value = input.stored().compile(call.getOperands().get(0), context);
+      Expression separator = input.stored().compile(call.getOperands().get(1), context);
+      return row ->
+          value.evaluate(row) instanceof String text ? Row.of(text, separator.evaluate(row)) : null;
+    }
     if (call.getOperands().size() > 1) {
       throw context.refuse(
           call,

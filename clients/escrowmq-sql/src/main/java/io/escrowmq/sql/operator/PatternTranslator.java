@@ -46,6 +46,7 @@ final class PatternTranslator implements OperatorTranslator {
         context
             .appendOnly(match.getInput(), ImmutableBitSet.of(kept), "MATCH_RECOGNIZE")
             .atEventTime(kept.get(0), context.position(node), "ORDER BY of a pattern");
+    EventTimePrecision.requireMillis(input.columns().get(kept.get(0)).type(), "a pattern");
     input.requireValues(kept, context.position(node));
     if (clause.order().size() == 1) {
       new TimePropertyChecker(input, context.position(node), context)

@@ -64,6 +64,8 @@ record TemporalJoinBuilder(
               + table.name()
               + " have no time; add a WATERMARK to the table, or use AS OF PROCTIME() for its newest rows");
     }
+    EventTimePrecision.requireMillis(
+        table.columns().get(table.timeColumn()).type(), "a temporal join with " + table.name());
     return versioned(
         StoredColumns.of(
             left.atEventTime(column.getIndex(), ScriptPosition.UNKNOWN, "FOR SYSTEM_TIME AS OF"),

@@ -1,6 +1,7 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,25 +61,32 @@ record TimeBounds(int leftColumn, int rightColumn, long fromMs, long toMs) {
         || (first.index < leftWidth) == (second.index < leftWidth)) {
       return Optional.empty();
     }
+    // Two finer times can differ within one millisecond. The join's condition compares them
+    // exactly.
+    long stepMs =
+        ((RexCall) conjunct)
+                .getOperands().stream().anyMatch(it -> SqlTypes.isFinerThanMillis(it.getType()))
+            ? 0
+            : 1;
     return Optional.of(
         first.index < leftWidth
-            ? comparing(second, conjunct.getKind().reverse(), first, leftWidth)
-            : comparing(first, conjunct.getKind(), second, leftWidth));
+            ? comparing(second, conjunct.getKind().reverse(), first, leftWidth, stepMs)
+            : comparing(first, conjunct.getKind(), second, leftWidth, stepMs));
   }
 
   private static TimeBounds comparing(
-      ShiftedColumn right, SqlKind comparison, ShiftedColumn left, int leftWidth) {
+      ShiftedColumn right, SqlKind comparison, ShiftedColumn left, int leftWidth, long stepMs) {
     long differenceMs = left.shiftMs - right.shiftMs;
     long fromMs =
         switch (comparison) {
           case EQUALS, GREATER_THAN_OR_EQUAL -> differenceMs;
-          case GREATER_THAN -> differenceMs + 1;
+          case GREATER_THAN -> differenceMs + stepMs;
           default -> Long.MIN_VALUE;
         };
     long toMs =
         switch (comparison) {
           case EQUALS, LESS_THAN_OR_EQUAL -> differenceMs;
-          case LESS_THAN -> differenceMs - 1;
+          case LESS_THAN -> differenceMs - stepMs;
           default -> Long.MAX_VALUE;
         };
     return new TimeBounds(left.index, right.index - leftWidth, fromMs, toMs);

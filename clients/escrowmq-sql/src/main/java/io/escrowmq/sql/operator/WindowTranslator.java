@@ -49,6 +49,9 @@ final class WindowTranslator implements OperatorTranslator {
                 needed.get(0, assignment.getInput().getRowType().getFieldCount()).set(time),
                 "a window")
             .atEventTime(time, assignment.call().position(), "a window");
+    if (spec.kind() == WindowSpec.Kind.SESSION) {
+      EventTimePrecision.requireMillis(input.columns().get(time).type(), "SESSION");
+    }
     List<RelationColumn> columns = new ArrayList<>(input.columns());
     columns.replaceAll(it -> it.isOfWindow() ? it.withRole(RelationColumn.Role.VALUE) : it);
     for (int i = 0; i < WindowAssignment.COLUMNS.size(); i++) {

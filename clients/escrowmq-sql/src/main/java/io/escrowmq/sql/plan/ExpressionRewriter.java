@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.script.IntervalLiterals;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.apache.calcite.runtime.CalciteContextException;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDataTypeSpec;
@@ -19,13 +22,18 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlTimestampLiteral;
+import org.apache.calcite.sql.SqlUnknownLiteral;
 import org.apache.calcite.sql.SqlWindow;
+import org.apache.calcite.sql.fun.SqlJsonValueFunction;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.util.SqlShuttle;
+import org.apache.calcite.util.TimestampString;
 
 /**
  * Refuses unsupported and oversized expressions before Calcite validates them, and rewrites IN
- * lists and TIMESTAMPDIFF.
+ * lists, TIMESTAMP literals, TIMESTAMPDIFF and JSON_VALUE.
  */
 final class ExpressionRewriter extends SqlShuttle {
   private static final int MAX_DEPTH = 128;
@@ -63,7 +71,10 @@ final class ExpressionRewriter extends SqlShuttle {
     return switch (call.getKind()) {
       case IN, NOT_IN -> inList(rewritten);
       case TIMESTAMP_DIFF -> timestampDiff(rewritten);
-      default -> rewritten;
+      default ->
+          call.getOperator() instanceof SqlJsonValueFunction
+              ? JsonValueRewriter.rewrite(rewritten)
+              : rewritten;
     };
   }
 
@@ -72,7 +83,26 @@ final class ExpressionRewriter extends SqlShuttle {
     if (literal instanceof SqlIntervalLiteral interval) {
       IntervalLiterals.requireWholeMillis(interval);
     }
-    return literal;
+    return literal instanceof SqlUnknownLiteral typed && typed.tag.equals("TIMESTAMP")
+        ? timestamp(typed)
+        : literal;
+  }
+
+  /**
+   * Gives a literal the precision of {@link FunctionRegistry#timeType}, instead of the number of
+   * its digits.
+   */
+  private SqlNode timestamp(SqlUnknownLiteral literal) {
+    try {
+      SqlTimestampLiteral time = (SqlTimestampLiteral) literal.resolve(SqlTypeName.TIMESTAMP);
+      return SqlLiteral.createTimestamp(
+          SqlTypeName.TIMESTAMP,
+          time.getValueAs(TimestampString.class),
+          functions.timeType(time.getPrec()).getPrecision(),
+          literal.getParserPosition());
+    } catch (CalciteContextException | IllegalArgumentException e) {
+      throw ValidationErrors.explain(e, Map.of()).orAt(ScriptPosition.of(literal));
+    }
   }
 
   @Override
@@ -107,13 +137,14 @@ final class ExpressionRewriter extends SqlShuttle {
               type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic
                   && precision >= Math.max(1, basic.getScale())
                   && precision <= SqlTypes.MAX_PRECISION;
-          case "TIMESTAMP" -> precision < 0 || precision == 3;
+          case "TIMESTAMP" -> precision <= SqlTypes.MAX_TIME_PRECISION;
+          case "CHAR" -> precision > 0 && precision <= SqlValues.MAX_TEXT_LENGTH;
           default -> false;
         };
     if (!supported) {
       throw ScriptPosition.of(type)
           .refuse(
-              "this type is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s) with up to 38 digits, DOUBLE, TIMESTAMP(3), DATE or BYTES");
+              "this type is not supported; use STRING, CHAR(n), BOOLEAN, INT, BIGINT, DECIMAL(p,s) with up to 38 digits, DOUBLE, TIMESTAMP(p) with up to 9, DATE or BYTES");
     }
     return type;
   }

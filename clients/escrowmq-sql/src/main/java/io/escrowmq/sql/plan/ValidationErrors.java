@@ -73,7 +73,7 @@ final class ValidationErrors {
           .collect(joining());
     }
     return REMEDIES.stream()
-        .filter(it -> message.contains(it.getKey()))
+        .filter(it -> message.replaceAll("TIMESTAMP\\(\\d", "TIMESTAMP(3").contains(it.getKey()))
         .map(it -> "; " + it.getValue())
         .findFirst()
         .orElse("; docs/sql-reference.md lists the supported forms");

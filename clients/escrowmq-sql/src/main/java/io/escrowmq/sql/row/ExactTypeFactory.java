@@ -50,6 +50,7 @@ final class ExactTypeFactory extends SqlTypeFactoryImpl {
     public int getMaxPrecision(SqlTypeName name) {
       return switch (name) {
         case DECIMAL -> SqlTypes.MAX_PRECISION;
+        case TIMESTAMP -> SqlTypes.MAX_TIME_PRECISION;
         case CHAR, VARCHAR -> Integer.MAX_VALUE;
         default -> super.getMaxPrecision(name);
       };

@@ -15,7 +15,7 @@ public final class JavaValues {
       return null;
     }
     return switch (ValueKind.of(type)) {
-      case TIMESTAMP -> Instant.ofEpochMilli((Long) value);
+      case TIMESTAMP -> Timestamps.instant(value);
       case DATE -> LocalDate.ofEpochDay((Long) value);
       case BYTES -> ((ByteString) value).getBytes();
       case ARRAY, MAP, ROW -> new JsonValueWriter(type, ScalarText.ISO).toJson(value);
@@ -28,7 +28,7 @@ public final class JavaValues {
     return switch (ValueKind.of(type)) {
       case INTEGER, DECIMAL, DOUBLE ->
           ScalarText.ISO.parse(as(Number.class, value).toString(), type);
-      case TIMESTAMP -> Timestamps.checked(as(Instant.class, value).toEpochMilli());
+      case TIMESTAMP -> Timestamps.value(as(Instant.class, value), type);
       case DATE -> Timestamps.checkedDate(as(LocalDate.class, value).toEpochDay());
       case BYTES -> new ByteString(as(byte[].class, value));
       case BOOLEAN -> as(Boolean.class, value);

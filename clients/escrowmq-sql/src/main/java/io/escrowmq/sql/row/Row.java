@@ -2,6 +2,7 @@ package io.escrowmq.sql.row;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -37,8 +38,11 @@ public final class Row {
     return values[index];
   }
 
+  /** Returns an integer, or the milliseconds of a TIMESTAMP, rounded down. */
   public long getLong(int index) {
-    return (Long) requireNonNull(values[index]);
+    return values[index] instanceof Instant time
+        ? time.toEpochMilli()
+        : (Long) requireNonNull(values[index]);
   }
 
   public Row getRow(int index) {

@@ -9,6 +9,7 @@ import io.escrowmq.streams.Format;
 import io.escrowmq.streams.internal.LosslessFormat;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +40,7 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
   private static final int ROW = 8;
   private static final int ARRAY = 9;
   private static final int MAP = 10;
+  private static final int INSTANT = 11;
   private static final int MAX_LONG_DIGITS = 18;
 
   private RowFormat() {}
@@ -70,7 +72,7 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
         preserved &= column == null || preserves(column);
       }
     } else {
-      preserved = value instanceof Number || value instanceof Boolean;
+      preserved = value instanceof Number || value instanceof Boolean || value instanceof Instant;
     }
     return preserved;
   }
@@ -98,6 +100,8 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
       out.int8(DOUBLE).int64(Double.doubleToLongBits(number));
     } else if (value instanceof ByteString bytes) {
       out.int8(BYTES).bytes(bytes.getBytes());
+    } else if (value instanceof Instant time) {
+      out.int8(INSTANT).number(time.getEpochSecond()).number(time.getNano());
     } else {
       writeNested(value, out);
     }
@@ -143,6 +147,7 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
       case DOUBLE -> Double.longBitsToDouble(in.int64());
       case STRING -> new String(in.bytes(), UTF_8);
       case BYTES -> new ByteString(in.bytes());
+      case INSTANT -> Instant.ofEpochSecond(in.number(), in.number());
       case ROW -> readRow(in);
       case ARRAY -> readRow(in).asList();
       case MAP -> map(readRow(in), readRow(in));

@@ -7,10 +7,10 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.apache.calcite.avatica.util.ByteString;
 import org.apache.calcite.rel.type.RelDataType;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +28,8 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
   public static final ScalarText ISO = new ScalarText(null, 0);
 
   private static final int MAX_NUMBER_LENGTH = 1_000;
+  private static final Pattern NUMBER =
+      Pattern.compile("[+-]?\\d*+(?:\\.\\d*+)?+(?:[eE]\\+?\\d++)?+(?<=\\d)");
 
   public Object parse(String text, RelDataType type) {
     return switch (ValueKind.of(type)) {
@@ -35,7 +37,7 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
       case BOOLEAN -> parseBoolean(text.strip());
       case INTEGER, DECIMAL -> SqlValues.exact(parseNumber(text), type);
       case DOUBLE -> SqlValues.finite(parseNumber(text).doubleValue());
-      case TIMESTAMP -> parseTimestamp(text.strip());
+      case TIMESTAMP -> parseTimestamp(text.strip(), type);
       case DATE -> Timestamps.parseDate(text.strip());
       case BYTES -> new ByteString(Base64.getDecoder().decode(text));
       default ->
@@ -44,18 +46,16 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
     };
   }
 
-  private long parseTimestamp(String text) {
-    if (text.isEmpty()
-        || text.lastIndexOf('-') > 0
-        || !Character.isDigit(text.charAt(text.length() - 1))) {
-      return Timestamps.parse(text, zone);
+  private Object parseTimestamp(String text, RelDataType type) {
+    if (!NUMBER.matcher(text).matches()) {
+      return Timestamps.parse(text, zone, type);
     }
     if (epochUnitMs == 0) {
       throw new IllegalArgumentException(
           SqlValues.quote(text)
-              + " is not an ISO 8601 time; for numbers, add 'epoch' = 'millis' or 'seconds' to the table's options");
+              + " is not an ISO 8601 time; for a number since 1970, add 'epoch' = 'millis' or 'seconds' to the table's options; read digits such as 20260131120000 as STRING, and convert them with TO_TIMESTAMP(s, 'yyyyMMddHHmmss')");
     }
-    return Timestamps.ofEpoch(parseNumber(text), epochUnitMs);
+    return Timestamps.ofEpoch(parseNumber(text).multiply(BigDecimal.valueOf(epochUnitMs)), type);
   }
 
   private static boolean parseBoolean(String text) {
@@ -82,10 +82,8 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
       case DECIMAL -> ((BigDecimal) value).toPlainString();
       case TIMESTAMP ->
           epochUnitMs == 0
-              ? Instant.ofEpochMilli((Long) value).toString()
-              : BigDecimal.valueOf((Long) value)
-                  .divide(BigDecimal.valueOf(epochUnitMs))
-                  .toPlainString();
+              ? Timestamps.instant(value).toString()
+              : Timestamps.toEpoch(value).divide(BigDecimal.valueOf(epochUnitMs)).toPlainString();
       case DATE -> LocalDate.ofEpochDay((Long) value).toString();
       case BYTES -> Base64.getEncoder().encodeToString(((ByteString) value).getBytes());
       default -> value.toString();

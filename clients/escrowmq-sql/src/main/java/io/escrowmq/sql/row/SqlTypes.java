@@ -16,6 +16,8 @@ import org.apache.calcite.sql.type.SqlTypeName;
 public final class SqlTypes {
   public static final int MAX_PRECISION = 38;
   public static final int MIN_QUOTIENT_SCALE = 6;
+  public static final int MILLIS_PRECISION = 3;
+  public static final int MAX_TIME_PRECISION = 9;
   public static final RelDataTypeFactory FACTORY = new ExactTypeFactory();
   public static final RelDataType BOOLEAN = of(SqlTypeName.BOOLEAN);
   public static final RelDataType INT = of(SqlTypeName.INTEGER);
@@ -24,8 +26,7 @@ public final class SqlTypes {
   public static final RelDataType STRING = of(SqlTypeName.VARCHAR);
   public static final RelDataType BYTES = of(SqlTypeName.VARBINARY);
   public static final RelDataType DATE = of(SqlTypeName.DATE);
-  public static final RelDataType TIMESTAMP =
-      nullable(FACTORY.createSqlType(SqlTypeName.TIMESTAMP, 3));
+  public static final RelDataType TIMESTAMP = timestamp(MILLIS_PRECISION);
 
   private SqlTypes() {}
 
@@ -44,6 +45,15 @@ public final class SqlTypes {
             SqlTypeName.DECIMAL,
             Math.min(precision, MAX_PRECISION),
             Math.min(scale, MAX_PRECISION)));
+  }
+
+  public static RelDataType timestamp(int precision) {
+    return nullable(FACTORY.createSqlType(SqlTypeName.TIMESTAMP, precision));
+  }
+
+  /** Whether the type is a TIMESTAMP with digits after the millisecond. */
+  public static boolean isFinerThanMillis(RelDataType type) {
+    return ValueKind.of(type) == ValueKind.TIMESTAMP && type.getPrecision() > MILLIS_PRECISION;
   }
 
   public static RelDataType array(RelDataType element) {
@@ -76,7 +86,7 @@ public final class SqlTypes {
       case INTEGER ->
           type.getSqlTypeName() == SqlTypeName.INTEGER ? "INT" : type.getSqlTypeName().name();
       case DECIMAL -> "DECIMAL(" + type.getPrecision() + "," + type.getScale() + ")";
-      case TIMESTAMP -> "TIMESTAMP(3)";
+      case TIMESTAMP -> "TIMESTAMP(" + type.getPrecision() + ")";
       case ARRAY -> "ARRAY<" + name(requireNonNull(type.getComponentType())) + ">";
       case MAP -> "MAP<STRING, " + name(requireNonNull(type.getValueType())) + ">";
       case ROW ->

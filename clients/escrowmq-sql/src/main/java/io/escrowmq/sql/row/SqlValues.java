@@ -2,6 +2,7 @@ package io.escrowmq.sql.row;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Instant;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.type.SqlTypeName;
 
@@ -20,6 +21,9 @@ public final class SqlValues {
    */
   @SuppressWarnings("unchecked")
   public static int compare(Object left, Object right) {
+    if (left instanceof Instant || right instanceof Instant) {
+      return Timestamps.instant(left).compareTo(Timestamps.instant(right));
+    }
     return left instanceof String text
         ? compareText(text, (String) right)
         : ((Comparable<Object>) left).compareTo(right);
@@ -104,12 +108,12 @@ public final class SqlValues {
     }
   }
 
-  /** Checks a string against the length of a VARCHAR(n). */
+  /** Checks a string against the length of a CHAR(n) or VARCHAR(n). */
   public static String varchar(String text, RelDataType type) {
     int max = type.getPrecision();
     if (max >= 0 && text.codePointCount(0, text.length()) > max) {
       throw new IllegalArgumentException(
-          quote(text) + " is longer than VARCHAR(" + max + "); declare the column as STRING");
+          quote(text) + " is longer than " + max + " characters; declare the column as STRING");
     }
     return text;
   }

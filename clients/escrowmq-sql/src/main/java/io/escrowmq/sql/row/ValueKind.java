@@ -17,7 +17,11 @@ public enum ValueKind {
   STRING,
   /** Avatica's {@code ByteString}. */
   BYTES,
-  /** A {@code Long}: milliseconds since 1970. */
+  /**
+   * A {@code Long} with the milliseconds since 1970, or an {@code Instant} if the time is not a
+   * whole millisecond. Equal times are therefore equal keys, whatever the precisions of their
+   * types.
+   */
   TIMESTAMP,
   /** A {@code Long}: days since 1970. */
   DATE,

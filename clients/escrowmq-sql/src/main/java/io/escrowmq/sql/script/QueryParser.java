@@ -64,6 +64,9 @@ public final class QueryParser {
           Map.entry(
               "DISTINCT ON", "write QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY ts) = 1"),
           Map.entry("ARRAY <", "in CAST, write the type like BIGINT ARRAY"),
+          Map.entry(
+              "ROW <",
+              "in CAST, write the type with parentheses, like ROW(id BIGINT, name STRING)"),
           Map.entry("= =", "compare with a single ="),
           Map.entry(": :", "write CAST(x AS type)"));
 

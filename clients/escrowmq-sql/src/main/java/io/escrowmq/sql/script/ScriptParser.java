@@ -45,7 +45,7 @@ public final class ScriptParser {
     if (inStatementSet) {
       throw in.expected("the END of the statement set");
     }
-    return new ParsedScript(settings, List.copyOf(statements));
+    return new ParsedScript(settings, List.copyOf(statements), in.highestTimePrecision());
   }
 
   /**

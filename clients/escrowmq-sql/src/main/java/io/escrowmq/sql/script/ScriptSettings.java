@@ -1,9 +1,9 @@
 package io.escrowmq.sql.script;
 
 import io.escrowmq.sql.row.SqlValues;
+import io.escrowmq.sql.row.TimeZones;
 import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.streams.OnPoison;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -94,14 +94,16 @@ public final class ScriptSettings {
     }
   }
 
-  private static ZoneId parseZone(String value, ScriptPosition position) {
+  private ZoneId parseZone(String value, ScriptPosition position) {
     try {
+      return TimeZones.parse(value);
+    } catch (IllegalArgumentException e) {
+      String reason = String.valueOf(e.getMessage());
+      if (!ZoneId.getAvailableZoneIds().contains(value)) {
+        throw position.refuse(reason);
+      }
+      defects.add(position, reason);
       return ZoneId.of(value);
-    } catch (DateTimeException e) {
-      throw position.refuse(
-          "unknown time zone "
-              + SqlValues.quote(value)
-              + "; use a name such as 'Europe/Berlin' or 'UTC'");
     }
   }
 

@@ -130,7 +130,7 @@ final class TableParser {
           case "tag", "ordering-key", "property.NAME" -> scalar;
           case "id" -> "STRING";
           case "keys" -> declared.equals("STRING") ? declared : "ARRAY<STRING>";
-          case "sent", "arrived" -> "TIMESTAMP(3)";
+          case "sent", "arrived" -> SqlTypes.isFinerThanMillis(type) ? declared : "TIMESTAMP(3)";
           default ->
               throw position.refuse(
                   "unknown metadata '"

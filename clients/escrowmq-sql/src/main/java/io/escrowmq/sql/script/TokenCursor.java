@@ -1,5 +1,6 @@
 package io.escrowmq.sql.script;
 
+import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,6 +97,18 @@ final class TokenCursor {
     }
     index++;
     return Integer.parseInt(text);
+  }
+
+  /** Returns the highest p of a TIMESTAMP(p) anywhere in the script, and at least 3. */
+  int highestTimePrecision() {
+    return IntStream.range(2, tokens.size())
+        .filter(i ->
+            tokens.get(i - 1).is("(") && tokens.get(i - 2).text().matches("(?i)TIMESTAMP(_LTZ)?"))
+        .mapToObj(i -> tokens.get(i).text())
+        .filter(it -> it.matches("[4-9]"))
+        .mapToInt(Integer::parseInt)
+        .max()
+        .orElse(SqlTypes.MILLIS_PRECISION);
   }
 
   void skipComment() {

@@ -34,15 +34,9 @@ public final class TypeParser {
     String name = in.name().toUpperCase(Locale.ROOT);
     return switch (name) {
       case "STRING" -> SqlTypes.STRING;
-      case "VARCHAR" ->
-          in.accept("(")
-              ? closed(
-                  in,
-                  ")",
-                  SqlTypes.nullable(
-                      SqlTypes.FACTORY.createSqlType(
-                          SqlTypeName.VARCHAR, in.integer(1, Integer.MAX_VALUE))))
-              : SqlTypes.STRING;
+      case "VARCHAR" -> text(in, RelDataType.PRECISION_NOT_SPECIFIED);
+      case "CHAR", "CHARACTER" ->
+          text(in, in.accept("VARYING") ? RelDataType.PRECISION_NOT_SPECIFIED : 1);
       case "BYTES" -> SqlTypes.BYTES;
       case "INT" -> SqlTypes.INT;
       case "BOOLEAN", "TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DATE" ->
@@ -66,7 +60,7 @@ public final class TypeParser {
           throw position.refuse(
               "the type "
                   + name
-                  + " is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s), DOUBLE, TIMESTAMP(3), DATE, BYTES, ARRAY, MAP or ROW");
+                  + " is not supported; use STRING, CHAR(n), BOOLEAN, INT, BIGINT, DECIMAL(p,s), DOUBLE, TIMESTAMP(p), DATE, BYTES, ARRAY, MAP or ROW");
     };
   }
 
@@ -84,12 +78,26 @@ public final class TypeParser {
         in, ")", SqlTypes.decimal(precision, in.accept(",") ? in.integer(0, precision) : 0));
   }
 
-  private static RelDataType timestamp(TokenCursor in) {
-    if (!in.accept("(", "3", ")") && in.at("(")) {
-      throw in.position().refuse("times have millisecond precision; use TIMESTAMP(3)");
+  /** A CHAR(n) column is a VARCHAR(n), because its values are not padded. */
+  private static RelDataType text(TokenCursor in, int defaultLength) {
+    return SqlTypes.nullable(
+        SqlTypes.FACTORY.createSqlType(
+            SqlTypeName.VARCHAR, size(in, 1, Integer.MAX_VALUE, defaultLength)));
+  }
+
+  private static int size(TokenCursor in, int min, int max, int defaultSize) {
+    if (!in.accept("(")) {
+      return defaultSize;
     }
+    int size = in.integer(min, max);
+    in.expect(")");
+    return size;
+  }
+
+  private static RelDataType timestamp(TokenCursor in) {
+    int precision = size(in, 0, SqlTypes.MAX_TIME_PRECISION, SqlTypes.MILLIS_PRECISION);
     in.accept("WITH", "LOCAL", "TIME", "ZONE");
-    return SqlTypes.TIMESTAMP;
+    return SqlTypes.timestamp(precision);
   }
 
   private static RelDataType row(TokenCursor in, int depth) {
