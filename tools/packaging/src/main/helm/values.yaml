@@ -152,6 +152,10 @@ podLabels: {}
 podAnnotations: {}
 # Default: a ServiceAccount of the release, without rights.
 serviceAccountName: ""
+# Of the release's own ServiceAccount.
+serviceAccountAnnotations: {}
+# Mounts a token for this audience, such as sts.amazonaws.com, at /etc/escrowmq/web-identity/token.
+serviceAccountTokenAudience: ""
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsUser: 10001

@@ -482,11 +482,23 @@
 #escrowmq.archive.access-key: ''
 # File whose first line is the secret of that key. Changes need no restart. Default: .
 #escrowmq.archive.secret-file:
+# AWS credentials file with the id, the secret and optionally a session token, instead of access-key. Changes need no restart. Default: .
+#escrowmq.archive.credentials-file:
+# File with a web identity token that is exchanged for temporary credentials, instead of access-key. Changes need no restart. Default: .
+#escrowmq.archive.web-identity-token-file:
+# Role that is assumed with the web identity token.
+#escrowmq.archive.role-arn: ''
+# Address of the token service (STS) that receives the web identity token. Default: Amazon's service in region for a bucket at Amazon, otherwise none.
+#escrowmq.archive.sts-endpoint:
+# Server-side encryption that each upload requests: AES256, aws:kms or aws:kms:dsse. Default: aws:kms with sse-kms-key-id, otherwise the bucket's default.
+#escrowmq.archive.sse:
+# Id, ARN or alias of the KMS key for uploads.
+#escrowmq.archive.sse-kms-key-id: ''
 # Region for which requests to the bucket are signed.
 #escrowmq.archive.region: us-east-1
 # true if the bucket is the first segment of the address's path, false if the bucket is part of the host name. Default: false for BUCKET.s3.REGION.amazonaws.com, otherwise true.
 #escrowmq.archive.path-style:
-# PEM file with the authorities that may sign the object store's certificate. Default: the authorities of the JVM.
+# PEM file with the authorities that may sign the certificates of the object store and its token service. Default: the authorities of the JVM.
 #escrowmq.archive.tls-authority:
 # Retention of an archived topic that has none of its own. At most 36500d. Default: 90d, or storage.retention.max-age if that is longer.
 #escrowmq.archive.max-age:
@@ -494,7 +506,7 @@
 #escrowmq.archive.confirm-max-age:
 # Topics that are archived, with commas between them. A final * matches any suffix, and a leading ! excludes. Compacted topics are never archived.
 #escrowmq.archive.topics: '*,!RMQ_SYS_TRACE_TOPIC'
-# Object lock of new objects, for their topic's retention. compliance locks only topics with a retention of their own.
+# Object lock of new objects, for their topic's retention, and of backups, for seven days. compliance locks only topics with a retention of their own.
 #escrowmq.archive.lock: off
 # Age at which a message is uploaded even if its object is not full.
 #escrowmq.archive.max-wait: 1h

@@ -137,8 +137,11 @@ commonLabels has {{ . }}, which the chart sets. Remove this label.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and .serviceAccountName .serviceAccountAnnotations }}
+serviceAccountAnnotations apply only to the release's own ServiceAccount. Annotate {{ .serviceAccountName }} yourself, or remove serviceAccountName.
+{{- end }}
 {{- range .extraVolumes }}
-{{- if regexMatch "^(data|tmp|settings|auth|tls|encryption|replication|database|secret-[0-9]+)$" .name }}
+{{- if regexMatch "^(data|tmp|settings|auth|tls|encryption|replication|database|web-identity|secret-[0-9]+)$" .name }}
 extraVolumes has {{ .name }}, which is the name of a volume of the chart. Choose another name.
 {{- end }}
 {{- end }}

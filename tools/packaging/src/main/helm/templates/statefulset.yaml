@@ -164,6 +164,9 @@ spec:
             {{- range $index, $secret := $values.extraSecrets }}
             - {name: secret-{{ $index }}, mountPath: /etc/escrowmq/secrets/{{ $secret }}, readOnly: true}
             {{- end }}
+            {{- if $values.serviceAccountTokenAudience }}
+            - {name: web-identity, mountPath: /etc/escrowmq/web-identity, readOnly: true}
+            {{- end }}
             {{- with $values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -184,6 +187,13 @@ spec:
         {{- if eq $values.mode "database" }}
         - name: data
           emptyDir: {{ $emptyDir }}
+        {{- end }}
+        {{- with $values.serviceAccountTokenAudience }}
+        - name: web-identity
+          projected:
+            defaultMode: 288
+            sources:
+              - serviceAccountToken: {audience: {{ quote . }}, expirationSeconds: 3600, path: token}
         {{- end }}
         {{- with $values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -406,6 +406,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} archives more topics than a broker supports"
           runbook: docs/operating/alerts.md#escrowmqarchivetoomanytopics
+      - alert: EscrowMQArchiveUndeletable
+        expr: escrowmq_storage_archive_undeletable > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} cannot delete expired objects from the archive"
+          runbook: docs/operating/alerts.md#escrowmqarchiveundeletable
       - alert: EscrowMQEncryptionKeys
         expr: escrowmq_broker_key_file_unusable > 0 or escrowmq_broker_secrets_unreadable > 0
         for: 5m

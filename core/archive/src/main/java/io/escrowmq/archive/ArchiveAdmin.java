@@ -59,12 +59,12 @@ public final class ArchiveAdmin {
 
   /**
    * Throws unless this store may write to the bucket. A restored or copied store may not until
-   * {@link #takeOver}, and neither may a store whose {@link BucketMarker} is missing from the
-   * bucket.
+   * {@link #takeOver}, and neither may a store whose bucket fails the check of the {@link
+   * BucketMarker}.
    */
   public void requireOwner() {
     context.requireOwner();
-    new BucketMarker(context).require();
+    context.marker().require();
   }
 
   /**

@@ -18,6 +18,8 @@ record ArchiveContext(
     Storage engine,
     ArchiveCatalog catalog,
     Bucket bucket,
+    BucketMarker marker,
+    ObjectLocator locator,
     ArchiveOptions options,
     ArchivePolicy policy,
     ArchiveMonitor monitor,
@@ -51,7 +53,7 @@ record ArchiveContext(
   }
 
   ObjectReader reader(String topic, ObjectRow row) {
-    return new ObjectReader(bucket, catalog.locate(topic, row));
+    return locator.reader(topic, row);
   }
 
   /**
@@ -67,16 +69,14 @@ record ArchiveContext(
         part,
         () -> {
           try {
-            return work.apply(reader);
+            return part < 0 ? locator.read(topic, row, work) : work.apply(reader);
           } catch (ArchiveException e) {
-            if (e.reason() != ArchiveException.Reason.DAMAGED) {
-              throw e;
-            }
+            e.throwUnlessDamage();
             if (part < 0) {
               // Check the bucket's marker object before reporting damage. With a wrong bucket
               // address every object appears to be missing, and consumers must not skip such
               // objects.
-              new BucketMarker(this).require();
+              marker.require();
             }
             throw e.withContents(topic, row.firstStoreMs(), row.lastStoreMs());
           }

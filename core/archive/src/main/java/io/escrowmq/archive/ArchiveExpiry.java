@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.spi.storage.Mutation;
@@ -129,12 +130,28 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
     return context.bounds(queue, context.localLog(queue).bounds(queue)).min();
   }
 
-  void deleteUnused(TopicRow row) {
+  /**
+   * Deletes the objects that are due. An object that the bucket keeps delays only its own topic.
+   */
+  void deleteUnused() {
+    List<ArchiveException> rejections = new ArrayList<>();
+    for (TopicRow row : context.catalog().topics()) {
+      try {
+        deleteUnused(row);
+      } catch (ArchiveException e) {
+        e.throwUnlessRejection();
+        rejections.add(e);
+      }
+    }
+    context.monitor().setRejectedDeletions(rejections);
+  }
+
+  private void deleteUnused(TopicRow row) {
     String topic = row.topic();
     objects(topic, row.firstNumber(), row.liveNumber())
         .takeWhile(this::isDeletable)
         .forEachOrdered(object -> {
-          context.bucket().delete(context.catalog().locate(topic, object));
+          context.bucket().purge(context.catalog().locate(topic, object));
           TopicRow current = context.catalog().topic(topic);
           context.catalog().update(current, current.without(object), List.of(object.delete(topic)));
         });

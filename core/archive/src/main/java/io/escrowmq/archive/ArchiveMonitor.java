@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +52,8 @@ final class ArchiveMonitor {
   private final LongAdder failures = new LongAdder();
   private final Map<Operation, ArchiveProblem> outages = new ConcurrentSkipListMap<>();
   private final Map<String, Damage> damaged = new ConcurrentSkipListMap<>();
-  private volatile List<UploadBacklog> backlogs = List.of();
-  private volatile long topicCount;
+  private volatile BacklogScan scan = new BacklogScan(List.of(), 0);
+  private volatile @Nullable ArchiveProblem undeletable;
 
   /**
    * The kinds of bucket requests. Outages are tracked per kind, because a missing permission can
@@ -68,6 +70,8 @@ final class ArchiveMonitor {
    * the damage was found while fetching or verifying the object.
    */
   private record Damage(long part, ArchiveProblem problem) {}
+
+  private record BacklogScan(List<UploadBacklog> backlogs, long topicCount) {}
 
   ArchiveMonitor(ArchiveCatalog catalog, TimeSource time, Duration maxWait) {
     this.catalog = catalog;
@@ -134,13 +138,33 @@ final class ArchiveMonitor {
     damaged.remove(object);
   }
 
+  /** Records the result of a round of deletions, which has at most one rejection for each topic. */
+  void setRejectedDeletions(List<ArchiveException> rejections) {
+    if (rejections.isEmpty()) {
+      undeletable = null;
+      return;
+    }
+    failures.add(rejections.size());
+    ArchiveProblem problem =
+        new ArchiveProblem(
+            ArchiveProblem.Kind.UNDELETABLE,
+            "expired objects of %s cannot be deleted: %s"
+                .formatted(
+                    rejections.size() == 1 ? "one topic" : rejections.size() + " topics",
+                    rejections.getFirst().getMessage()),
+            "Release the object's legal hold, wait for the end of its lock, or allow s3:DeleteObject and s3:DeleteObjectVersion. The deletion is retried every minute.");
+    if (undeletable == null) {
+      LOG.warn("{}. {}", problem.detail(), problem.remedy());
+    }
+    undeletable = problem;
+  }
+
   boolean isFailing(Operation operation) {
     return outages.containsKey(operation);
   }
 
   void setBacklogs(List<UploadBacklog> current) {
-    backlogs = List.copyOf(current);
-    topicCount =
+    long topicCount =
         Stream.concat(
                 current.stream().map(UploadBacklog::topic),
                 catalog.topics().stream()
@@ -148,6 +172,7 @@ final class ArchiveMonitor {
                     .map(TopicRow::topic))
             .distinct()
             .count();
+    scan = new BacklogScan(List.copyOf(current), topicCount);
   }
 
   /** Returns at most one problem of each kind, causes before their effects. */
@@ -168,6 +193,7 @@ final class ArchiveMonitor {
                   .formatted(Duration.ofMillis(lagMs).toMinutes()),
               "See './mq archive status'. Check the bucket's speed and escrowmq.archive.max-rate, or narrow escrowmq.archive.topics."));
     }
+    long topicCount = scan.topicCount();
     if (topicCount > MAX_TOPICS) {
       problems.add(
           new ArchiveProblem(
@@ -176,12 +202,15 @@ final class ArchiveMonitor {
                   .formatted(topicCount, MAX_TOPICS),
               "Run './mq archive drop TOPIC' for topics that need no archive, and exclude them in escrowmq.archive.topics."));
     }
+    Optional.ofNullable(undeletable).ifPresent(problems::add);
     return problems;
   }
 
   private long lagMs() {
     long nowMs = time.nowMs();
-    return backlogs.stream().mapToLong(it -> nowMs - it.oldestStoreMs()).reduce(0, Math::max);
+    return scan.backlogs().stream()
+        .mapToLong(it -> nowMs - it.oldestStoreMs())
+        .reduce(0, Math::max);
   }
 
   void addTo(Map<String, Long> statistics) {
@@ -191,7 +220,8 @@ final class ArchiveMonitor {
         "archive-objects",
         topics.stream().mapToLong(it -> it.nextNumber() - it.firstNumber()).sum());
     statistics.put(
-        "archive-pending-messages", backlogs.stream().mapToLong(UploadBacklog::messages).sum());
+        "archive-pending-messages",
+        scan.backlogs().stream().mapToLong(UploadBacklog::messages).sum());
     statistics.put("archive-uploaded-bytes-total", uploadedBytes.sum());
     statistics.put("archive-fetched-bytes-total", fetchedBytes.sum());
     statistics.put("archive-failures-total", failures.sum());

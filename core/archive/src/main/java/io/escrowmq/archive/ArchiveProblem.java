@@ -29,6 +29,8 @@ public record ArchiveProblem(Kind kind, String detail, String remedy) {
      */
     BEHIND,
     /** More than 2,000 archived topics have messages. */
-    TOO_MANY_TOPICS
+    TOO_MANY_TOPICS,
+    /** The bucket rejects the deletion of an expired object. */
+    UNDELETABLE
   }
 }

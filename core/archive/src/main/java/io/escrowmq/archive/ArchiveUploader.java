@@ -1,6 +1,7 @@
 package io.escrowmq.archive;
 
 import io.escrowmq.archive.UploadBacklog.PendingQueue;
+import io.escrowmq.archive.bucket.DefaultRetention;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.catalog.ObjectRow;
@@ -38,6 +39,7 @@ final class ArchiveUploader {
   private static final ReadLimits BLOCK = new ReadLimits(8192, ObjectBuilder.BLOCK_BYTES);
 
   private final ArchiveContext context;
+  private volatile DefaultRetention lastDefault = DefaultRetention.NONE;
 
   /**
    * For each queue, the offset up to which the engine's retention wants to delete messages that are
@@ -129,7 +131,8 @@ final class ArchiveUploader {
     List<BlockEntry> blocks = object.blocks();
     String fullName = name.in(context.catalog().store().archiveId(), topic.topic());
     byte[] content = object.builder().build(fullName, topic.topic(), topic.lastSha256());
-    ObjectLock lock = context.policy().lock(topic.topic(), context.time().nowMs());
+    ObjectLock lock = lockFor(topic.topic());
+    context.marker().extendLock(lock);
     StoredObject stored = context.bucket().putVerified(fullName, content, lock);
     return new ObjectRow(
         name,
@@ -141,6 +144,16 @@ final class ArchiveUploader {
         lock.untilMs(),
         ObjectRow.IN_USE,
         Map.copyOf(marks));
+  }
+
+  private ObjectLock lockFor(String topic) {
+    DefaultRetention retention = context.bucket().defaultRetention();
+    if (!retention.equals(lastDefault)) {
+      lastDefault = retention;
+      retention.conflictWith(context.options().lock()).ifPresent(LOG::warn);
+    }
+    long nowMs = context.time().nowMs();
+    return retention.strengthen(context.policy().lock(topic, nowMs), nowMs);
   }
 
   /**

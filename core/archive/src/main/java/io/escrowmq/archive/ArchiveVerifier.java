@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks a topic's objects in the bucket against the checksums in the catalog, one page of objects
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
   private static final int MAX_PAGE_OBJECTS = 64;
   private static final long MAX_PAGE_BYTES = 32 << 20;
 
@@ -56,8 +59,7 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
     List<StoredObject> unknown = new ArrayList<>();
     List<String> deleted = new ArrayList<>();
     for (StoredObject object : unknownObjects()) {
-      if (deleteUnknown && isAbandonedUpload(object)) {
-        context.bucket().delete(object);
+      if (deleteUnknown && isAbandonedUpload(object) && tryPurge(object)) {
         deleted.add(object.name());
       } else {
         unknown.add(object);
@@ -71,6 +73,17 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
         unknown.stream().map(StoredObject::name).toList(),
         deleted,
         adviceOn(unknown));
+  }
+
+  private boolean tryPurge(StoredObject object) {
+    try {
+      context.bucket().purge(object);
+      return true;
+    } catch (ArchiveException e) {
+      e.throwUnlessRejection();
+      LOG.warn("an unknown object stays in the bucket: {}", e.getMessage());
+      return false;
+    }
   }
 
   private @Nullable String adviceOn(List<StoredObject> unknown) {
@@ -106,9 +119,7 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
       context.monitor().clearDamage(name);
       return Optional.empty();
     } catch (ArchiveException e) {
-      if (e.reason() != ArchiveException.Reason.DAMAGED) {
-        throw e;
-      }
+      e.throwUnlessDamage();
       if (row.unusedSinceMs() != ObjectRow.IN_USE) {
         context.monitor().clearDamage(name);
       }
@@ -132,7 +143,7 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   private List<StoredObject> unknownObjects() {
     return context
         .bucket()
-        .list(ObjectName.folder(context.catalog().store().archiveId(), topic.topic()))
+        .listOriginals(ObjectName.folder(context.catalog().store().archiveId(), topic.topic()))
         .stream()
         .filter(
             object -> ObjectName.parse(object.name()).filter(this::isListedOrInFlight).isEmpty())
@@ -144,13 +155,8 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
    * an upload that ends between the two checks is not missed.
    */
   private boolean isListedOrInFlight(ObjectName name) {
-    if (context.monitor().uploadsInFlight.contains(name)) {
-      return true;
-    }
-    TopicRow current = context.catalog().topic(topic.topic());
-    return name.number() >= current.firstNumber()
-        && name.number() < current.nextNumber()
-        && row(name.number()).name().equals(name);
+    return context.monitor().uploadsInFlight.contains(name)
+        || context.catalog().contains(topic.topic(), name);
   }
 
   /**
@@ -172,13 +178,14 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
       Map<ObjectReader, ObjectIndex> listed =
           LongStream.range(Math.max(number, topic.firstNumber()), topic.nextNumber())
               .limit(MAX_COMPARED_OBJECTS)
-              .mapToObj(it -> context.reader(topic.topic(), row(it)))
-              .collect(Collectors.toMap(it -> it, ObjectReader::index));
+              .mapToObj(it ->
+                  context
+                      .locator()
+                      .read(topic.topic(), row(it), reader -> Map.entry(reader, reader.index())))
+              .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
       return unknown.index().blocks().stream().allMatch(it -> isCopied(unknown.block(it), listed));
     } catch (ArchiveException e) {
-      if (e.reason() != ArchiveException.Reason.DAMAGED) {
-        throw e;
-      }
+      e.throwUnlessDamage();
       return false;
     }
   }

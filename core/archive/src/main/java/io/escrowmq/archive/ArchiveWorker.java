@@ -44,7 +44,7 @@ final class ArchiveWorker {
     this.scanner = scanner;
     this.uploader = new ArchiveUploader(context);
     this.expiry = new ArchiveExpiry(context, readers);
-    this.marker = new BucketMarker(context);
+    this.marker = context.marker();
     this.thread =
         Thread.ofPlatform().daemon().name("archive-" + context.brokerName()).unstarted(this::run);
   }
@@ -146,10 +146,7 @@ final class ArchiveWorker {
     scanner.scan().forEach(expiry::expireWaiting);
     context.catalog().topics().forEach(row -> expiry.expireObjects(row.topic()));
     if (reachable) {
-      context
-          .monitor()
-          .attempt(
-              Operation.DELETE, () -> context.catalog().topics().forEach(expiry::deleteUnused));
+      context.monitor().attempt(Operation.DELETE, expiry::deleteUnused);
     }
   }
 

@@ -42,6 +42,8 @@ record ArchivedMaintenance(
       return local;
     }
     return context.monitor().problems().stream()
+        // A legal hold can last for years, and affects no client.
+        .filter(it -> it.kind() != ArchiveProblem.Kind.UNDELETABLE)
         .findFirst()
         .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.detail(), it.remedy()))
         .orElse(local);

@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.archive.catalog.MaxAgeRow;
 import io.escrowmq.archive.catalog.TrimRow;
@@ -83,11 +84,15 @@ public final class ArchivedStorage extends DelegatingStorage {
             || catalog.topics().stream().allMatch(it -> catalog.messageCount(it) == 0));
     ArchivePolicy policy = new ArchivePolicy(options, catalog, engine.log());
     ArchiveMonitor monitor = new ArchiveMonitor(catalog, time, options.maxWait());
+    Bucket bucket = options.bucket().get();
+    BucketMarker marker = new BucketMarker(catalog, bucket, options.url(), brokerName);
     return new ArchivedStorage(
         new ArchiveContext(
             engine,
             catalog,
-            options.bucket().get(),
+            bucket,
+            marker,
+            new ObjectLocator(catalog, bucket, marker, policy, time),
             options,
             policy,
             monitor,

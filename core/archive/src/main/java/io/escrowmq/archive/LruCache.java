@@ -34,7 +34,7 @@ final class LruCache<K, V> {
     return find(key).orElseGet(() -> put(key, loader.get()));
   }
 
-  private synchronized V put(K key, V value) {
+  synchronized V put(K key, V value) {
     remove(key);
     entries.put(key, value);
     bytes += sizeOf.applyAsLong(value);

@@ -44,6 +44,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   final Map<String, ArchiveTopicPolicy> rules = new HashMap<>();
   final Map<QueueId, QueueBounds> reportedLost = new HashMap<>();
   final Map<QueueId, Long> kept = new HashMap<>();
+  Bucket client = bucket;
   ObjectLock.Mode lock = ObjectLock.Mode.OFF;
   Runnable duringKeptFrom = () -> {};
   long localBytes = Long.MAX_VALUE;
@@ -83,7 +84,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
     engine = engine.reopen(settings(), context());
     storage =
         ArchivedStorage.open(
-            engine, options(bucket, lock, topics), "broker-a", time, random::nextLong);
+            engine, options(client, lock, topics), "broker-a", time, random::nextLong);
     var _ = storage.maintenance().readBy(this);
   }
 

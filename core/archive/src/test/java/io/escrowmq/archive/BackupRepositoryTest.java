@@ -3,6 +3,7 @@ package io.escrowmq.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.offline.ArchivedBackup;
 import io.escrowmq.archive.offline.BackupRepository;
 import java.io.IOException;
@@ -80,6 +81,7 @@ final class BackupRepositoryTest {
 
   private void upload(String series, int day) throws IOException {
     Files.writeString(folder.resolve("manifest"), "day " + day);
-    repository.upload(series, Instant.EPOCH.plus(Duration.ofDays(day)), folder, _ -> {});
+    repository.upload(
+        series, Instant.EPOCH.plus(Duration.ofDays(day)), folder, ObjectLock.Mode.OFF, _ -> {});
   }
 }

@@ -11,8 +11,10 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.s3.AccessKeyCredentials;
 import io.escrowmq.archive.s3.S3Address;
 import io.escrowmq.archive.s3.S3Bucket;
+import io.escrowmq.archive.s3.S3Encryption;
 import io.escrowmq.archive.s3.S3Options;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.io.IOException;
@@ -283,8 +285,8 @@ final class S3BucketTest {
                 url,
                 "p/",
                 "us-east-1",
-                "test",
-                () -> "secret",
+                new AccessKeyCredentials("test", () -> "secret"),
+                S3Encryption.BUCKET_DEFAULT,
                 SSLContext.getDefault(),
                 versions,
                 timeout),

@@ -103,7 +103,7 @@ final class S3ServersIT {
 
   private static List<String> check(Bucket bucket, ObjectLock.Mode lock) {
     List<String> passed = new ArrayList<>();
-    new BucketAccessCheck(bucket, lock, TimeSource.system()).run(passed::add);
+    new BucketAccessCheck(bucket, lock, TimeSource.system()).run(passed::add, passed::add);
     return passed;
   }
 

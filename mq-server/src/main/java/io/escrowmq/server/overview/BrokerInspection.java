@@ -138,6 +138,7 @@ public final class BrokerInspection {
           case DAMAGED -> Code.ARCHIVE_DAMAGED;
           case BEHIND -> Code.ARCHIVE_BEHIND;
           case TOO_MANY_TOPICS -> Code.ARCHIVE_TOO_MANY_TOPICS;
+          case UNDELETABLE -> Code.ARCHIVE_UNDELETABLE;
         };
     add(
         code,

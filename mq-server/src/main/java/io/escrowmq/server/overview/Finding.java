@@ -58,6 +58,8 @@ public record Finding(
     ARCHIVE_BEHIND(Severity.ACT),
     /** More archived topics have messages than a broker supports. */
     ARCHIVE_TOO_MANY_TOPICS(Severity.ACT),
+    /** The bucket rejects the deletion of an expired object, for example under a legal hold. */
+    ARCHIVE_UNDELETABLE(Severity.LOOK),
     /** A port's certificate expires soon, or a changed certificate cannot be used. */
     CERTIFICATE(Severity.ACT),
     /** The store has users' secrets that are not encrypted. */

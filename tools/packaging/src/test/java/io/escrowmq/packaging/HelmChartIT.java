@@ -62,6 +62,7 @@ final class HelmChartIT {
           + "metrics.serviceMonitor.enabled=true,metrics.serviceMonitor.existingSecret=look,"
           + "metrics.prometheusRule.enabled=true,image.pullSecrets[0]=pull,nodeSelector.disk=ssd,"
           + "networkPolicy.egress.enabled=true,networkPolicy.egress.rules[0].ports[0].port=5432,"
+          + "serviceAccountTokenAudience=sts.example,serviceAccountAnnotations.role=archive,"
           + "enabled=true,commonLabels.team=payments,extraSecrets[0]=ldap.bank,emptyDirSizeLimit=1Gi";
 
   private final List<ChartPod> pods = new ArrayList<>();
@@ -100,7 +101,13 @@ final class HelmChartIT {
     assertThat(pod.path("volumes").findValuesAsString("secretName"))
         .containsExactly("escrowmq-admin", "escrowmq-tls", "escrowmq-encryption", "ldap.bank");
     assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
-        .contains("/etc/escrowmq/encryption", "/etc/escrowmq/secrets/ldap.bank");
+        .contains(
+            "/etc/escrowmq/encryption",
+            "/etc/escrowmq/secrets/ldap.bank",
+            "/etc/escrowmq/web-identity");
+    assertThat(pod.path("volumes").findValuesAsString("audience")).containsExactly("sts.example");
+    assertThat(find(objects, "ServiceAccount").at("/metadata/annotations/role").asString())
+        .isEqualTo("archive");
     // Shows that the validation finds mistakes.
     objects.add(
         JSON.readTree("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"spec\":{\"prots\":1}}"));
@@ -133,6 +140,7 @@ final class HelmChartIT {
           replicated | replicas=2                            | Set replicas to 3 or 5
           replicated | ports.http=8082                       | Port 8082 is needed for both
           single     | networkPolicy.egress.enabled=true     | Set networkPolicy.enabled
+          single     | serviceAccountName=a,serviceAccountAnnotations.b=c | Annotate a yourself
           single     | commonLabels.a=b,podLabels.a=c        | podLabels has a
           database   | persistence.size=1Gi                  | Remove persistence
           database   | database.url=jdbc:mariadb:?password=x | set database.existingSecret

@@ -13,6 +13,7 @@ public final class ArchiveException extends RuntimeException {
   private final Reason reason;
   private final String remedy;
   private @Nullable Long estimatedStoreMs;
+  private boolean rejection;
 
   /** The category of a failure. */
   public enum Reason {
@@ -34,6 +35,13 @@ public final class ArchiveException extends RuntimeException {
   public static ArchiveException unavailable(
       String message, String remedy, @Nullable Throwable cause) {
     return new ArchiveException(Reason.UNAVAILABLE, message, remedy, cause);
+  }
+
+  /** Creates an error for which {@link #isRejection} is true. */
+  public static ArchiveException rejected(String message, String remedy) {
+    ArchiveException error = unavailable(message, remedy, null);
+    error.rejection = true;
+    return error;
   }
 
   /** Creates the error for an object; {@code defect} completes the sentence "the object ...". */
@@ -83,6 +91,28 @@ public final class ArchiveException extends RuntimeException {
    */
   public OptionalLong estimatedStoreMs() {
     return estimatedStoreMs == null ? OptionalLong.empty() : OptionalLong.of(estimatedStoreMs);
+  }
+
+  /**
+   * Whether the bucket works but rejects this request, for example because of a lock, a missing
+   * permission or an unsupported feature. Other requests may succeed.
+   */
+  public boolean isRejection() {
+    return rejection;
+  }
+
+  /** Rethrows this error unless it {@linkplain #isRejection is a rejection}. */
+  public void throwUnlessRejection() {
+    if (!rejection) {
+      throw this;
+    }
+  }
+
+  /** Rethrows this error unless it reports a missing or damaged object. */
+  public void throwUnlessDamage() {
+    if (reason != Reason.DAMAGED) {
+      throw this;
+    }
   }
 
   public Reason reason() {

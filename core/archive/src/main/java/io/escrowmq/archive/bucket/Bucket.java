@@ -2,6 +2,9 @@ package io.escrowmq.archive.bucket;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * A store of immutable objects. Names are slash-separated, and consist of ASCII letters, digits and
@@ -15,8 +18,24 @@ public interface Bucket extends AutoCloseable {
   /** Returns exactly {@code length} bytes, at least one, from the given position of an object. */
   byte[] get(StoredObject object, long position, int length);
 
-  /** Deletes an object. Does nothing if the object does not exist. */
+  /** Deletes one version of an object. Does nothing if the version does not exist. */
   void delete(StoredObject object);
+
+  /** Deletes all versions of an object's name, so that none of its data stays in the bucket. */
+  default void purge(StoredObject object) {
+    delete(object);
+  }
+
+  /** Locks an existing version, or extends its lock. A weaker or shorter lock is rejected. */
+  default void lock(StoredObject object, ObjectLock lock) {
+    throw ArchiveException.rejected(
+        "the bucket cannot lock objects", "Use an S3 bucket with object lock.");
+  }
+
+  /** Returns {@link DefaultRetention#NONE} also if the credentials may not read the setting. */
+  default DefaultRetention defaultRetention() {
+    return DefaultRetention.NONE;
+  }
 
   /**
    * Lists the objects below a folder, in name order. A bucket with object lock lists all versions
@@ -27,8 +46,55 @@ public interface Bucket extends AutoCloseable {
   List<StoredObject> list(String folder);
 
   /**
-   * Lists the non-empty direct subfolders of {@code parent}, each with its full name and a final
-   * slash.
+   * Like {@link #list}, but includes overwritten and deleted versions also without object lock, if
+   * the credentials may list them.
+   *
+   * @param prefix a folder, or the name of an object
+   */
+  default List<StoredObject> listVersions(String prefix) {
+    return list(prefix);
+  }
+
+  /**
+   * Lists the objects below a folder, each in its oldest version. The archive never changes an
+   * object, so a newer version with other bytes was not written by the archive.
+   */
+  default List<StoredObject> listOriginals(String folder) {
+    Map<String, StoredObject> byName = new TreeMap<>();
+    list(folder).forEach(object -> byName.put(object.name(), object));
+    return List.copyOf(byName.values());
+  }
+
+  /** Returns the other versions of an object's name, oldest first. */
+  default List<StoredObject> otherVersions(StoredObject object) {
+    return listVersions(object.name()).reversed().stream()
+        .filter(it -> it.name().equals(object.name()) && !it.equals(object))
+        .toList();
+  }
+
+  /**
+   * Reads an object with a reader that verifies the content. If the given version is damaged, reads
+   * the oldest intact version instead.
+   */
+  default <T> T readIntact(StoredObject object, Function<StoredObject, T> reader) {
+    try {
+      return reader.apply(object);
+    } catch (ArchiveException damage) {
+      damage.throwUnlessDamage();
+      for (StoredObject version : otherVersions(object)) {
+        try {
+          return reader.apply(version);
+        } catch (ArchiveException e) {
+          e.throwUnlessDamage();
+        }
+      }
+      throw damage;
+    }
+  }
+
+  /**
+   * Lists the direct subfolders of {@code parent}, each with its full name and a final slash. Empty
+   * subfolders may be included.
    */
   default List<String> folders(String parent) {
     return list(parent).stream()

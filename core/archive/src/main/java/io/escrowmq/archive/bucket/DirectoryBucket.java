@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** A bucket whose objects are the files below a directory. It has no versions and no locks. */
 public record DirectoryBucket(Path root) implements Bucket {
@@ -117,6 +118,22 @@ public record DirectoryBucket(Path root) implements Bucket {
     }
     objects.sort(Comparator.comparing(StoredObject::name));
     return objects;
+  }
+
+  /** Avoids the default's walk through all files of the archive. */
+  @Override
+  public List<String> folders(String parent) {
+    try (Stream<Path> entries = Files.list(fileOf(parent))) {
+      return entries
+          .filter(Files::isDirectory)
+          .map(it -> root.relativize(it) + "/")
+          .sorted()
+          .toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    } catch (IOException e) {
+      throw unusable(e);
+    }
   }
 
   private void collect(Path path, List<StoredObject> objects) throws IOException {

@@ -1,6 +1,7 @@
 package io.escrowmq.archive.catalog;
 
 import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
@@ -178,6 +179,27 @@ public final class ArchiveCatalog {
             StorageException.retriable(
                 "the archived object %s of topic %s has just been deleted".formatted(number, topic),
                 "Try again."));
+  }
+
+  /** Whether an object has a row. Blocks. */
+  public boolean contains(String topic, ObjectName name) {
+    TopicRow row = topic(topic);
+    return name.number() >= row.firstNumber()
+        && name.number() < row.nextNumber()
+        && object(topic, name.number()).name().equals(name);
+  }
+
+  /** Records the version id under which the bucket has an object. Blocks. */
+  public synchronized void updateVersionId(String topic, long number, String versionId) {
+    engine
+        .tables()
+        .get(ObjectRow.TABLE, ObjectRow.key(topic, number))
+        .ifPresent(row ->
+            write(
+                engine,
+                List.of(
+                    new Mutation.Require(ObjectRow.TABLE, row.key(), row.version()),
+                    ObjectRow.decode(number, row.value()).withVersionId(versionId).put(topic))));
   }
 
   /** Returns the address of an object in the bucket. */

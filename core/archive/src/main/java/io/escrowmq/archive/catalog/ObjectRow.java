@@ -50,6 +50,19 @@ public record ObjectRow(
         marks);
   }
 
+  ObjectRow withVersionId(String id) {
+    return new ObjectRow(
+        name,
+        id,
+        sizeBytes,
+        sha256,
+        firstStoreMs,
+        lastStoreMs,
+        lockedUntilMs,
+        unusedSinceMs,
+        marks);
+  }
+
   static Bytes key(String topic, long number) {
     return Bytes.wrap(new ByteWriter().raw(topic.getBytes(UTF_8)).int8(0).int64(number).toArray());
   }

@@ -21,6 +21,9 @@ public record ObjectName(long number, int generation, int nonce) {
   /** The folder with one marker for each store, named by the store's archive id. */
   public static final String STORES = "stores/";
 
+  /** The folder with one subfolder for each store, named by the store's archive id. */
+  public static final String MESSAGES = "messages/";
+
   private static final Pattern NAME = Pattern.compile(".*/([0-9]{12})-([0-9a-f]{8})([0-9a-f]{8})");
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_-]");
   private static final int MAX_FOLDER_CHARS = 180;
@@ -42,7 +45,7 @@ public record ObjectName(long number, int generation, int nonce) {
 
   /** Returns the folder that contains the folders of a store's topics. */
   public static String topicsFolder(String archiveId) {
-    return "messages/" + archiveId + "/";
+    return MESSAGES + archiveId + "/";
   }
 
   /** Parses a full name; empty if the archive did not create the name. */

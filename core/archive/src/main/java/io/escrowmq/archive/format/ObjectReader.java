@@ -48,9 +48,7 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
     try {
       return Optional.of(index());
     } catch (ArchiveException e) {
-      if (e.reason() != ArchiveException.Reason.DAMAGED) {
-        throw e;
-      }
+      e.throwUnlessDamage();
       return Optional.empty();
     }
   }

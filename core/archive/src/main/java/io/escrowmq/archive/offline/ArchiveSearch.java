@@ -14,16 +14,15 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.engine.KeyPhrase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,9 +81,9 @@ public final class ArchiveSearch {
 
   private record StoreQueue(String archiveId, int queue) {}
 
-  private record ReportedBlock(ObjectReader reader, BlockEntry entry) {}
+  private record ReportedBlock(StoredObject object, BlockEntry entry) {}
 
-  private record Candidate(Source source, long number, ObjectReader reader) {}
+  private record Candidate(Source source, long number, StoredObject object) {}
 
   public ArchiveSearch(Bucket bucket, Criteria criteria, Listener listener) {
     this.bucket = bucket;
@@ -95,14 +94,17 @@ public final class ArchiveSearch {
   /** Runs the search, and returns how many objects the topic has in the bucket. */
   public int run() {
     List<Candidate> candidates = new ArrayList<>();
-    originals(ObjectName.STORES).forEach(marker -> candidates.addAll(candidatesOf(marker)));
+    for (String folder : bucket.folders(ObjectName.MESSAGES)) {
+      candidates.addAll(
+          candidatesOf(folder.substring(ObjectName.MESSAGES.length(), folder.length() - 1)));
+    }
     Deque<CompletableFuture<List<BlockEntry>>> ahead = new ArrayDeque<>();
     for (int done = 0; done < candidates.size(); done++) {
       while (ahead.size() < Math.min(MAX_CONCURRENT_OBJECTS, candidates.size() - done)) {
-        ObjectReader reader = candidates.get(done + ahead.size()).reader();
+        StoredObject object = candidates.get(done + ahead.size()).object();
         ahead.add(
             CompletableFuture.supplyAsync(
-                () -> matchingBlocks(reader), Thread::startVirtualThread));
+                () -> read(object, this::matchingBlocks), Thread::startVirtualThread));
       }
       Candidate candidate = candidates.get(done);
       reportingDamage(() ->
@@ -112,23 +114,20 @@ public final class ArchiveSearch {
     return candidates.size();
   }
 
-  private List<Candidate> candidatesOf(StoredObject marker) {
-    String archiveId = marker.name().substring(ObjectName.STORES.length());
+  private List<Candidate> candidatesOf(String archiveId) {
     String folder = ObjectName.folder(archiveId, criteria.topic());
-    Collection<StoredObject> objects = originals(folder);
+    List<StoredObject> objects = bucket.listOriginals(folder);
     if (objects.isEmpty()) {
       return List.of();
     }
-    String broker = new String(bucket.getAll(marker, MAX_MARKER_BYTES), UTF_8).strip();
+    String broker = brokerName(archiveId);
     List<Candidate> candidates = new ArrayList<>();
     for (StoredObject object : objects) {
       ObjectName.parse(object.name())
           .ifPresent(name ->
               candidates.add(
                   new Candidate(
-                      new Source(broker, archiveId, name.generation()),
-                      name.number(),
-                      new ObjectReader(bucket, object))));
+                      new Source(broker, archiveId, name.generation()), name.number(), object)));
     }
     Map<Source, Long> lastNumbers = new HashMap<>();
     for (Candidate candidate : candidates) {
@@ -142,14 +141,23 @@ public final class ArchiveSearch {
     return candidates;
   }
 
-  /**
-   * Lists the objects in a folder, each in its oldest version. The archive never overwrites an
-   * object, so a newer version was not written by the archive.
-   */
-  private Collection<StoredObject> originals(String folder) {
-    Map<String, StoredObject> byName = new TreeMap<>();
-    bucket.list(folder).forEach(object -> byName.put(object.name(), object));
-    return byName.values();
+  /** Returns the name in the oldest version of a store's marker; empty if the marker is lost. */
+  private String brokerName(String archiveId) {
+    String name = ObjectName.STORES + archiveId;
+    return bucket.listVersions(name).reversed().stream()
+        .filter(it ->
+            it.name().equals(name) && it.sizeBytes() > 0 && it.sizeBytes() <= MAX_MARKER_BYTES)
+        .findFirst()
+        .map(it -> new String(bucket.getAll(it, MAX_MARKER_BYTES), UTF_8).strip())
+        .orElse("");
+  }
+
+  private <T> T read(StoredObject object, Function<ObjectReader, T> work) {
+    return bucket.readIntact(object, version -> work.apply(new ObjectReader(bucket, version)));
+  }
+
+  private Stream<Message> messages(StoredObject object, BlockEntry block) {
+    return read(object, reader -> reader.block(block)).messages();
   }
 
   private List<BlockEntry> matchingBlocks(ObjectReader reader) {
@@ -180,20 +188,17 @@ public final class ArchiveSearch {
     Set<MessageIdentity> duplicates =
         recent.stream()
             .filter(it -> it.entry().overlaps(block))
-            .flatMap(it -> it.reader().block(it.entry()).messages())
+            .flatMap(it -> messages(it.object(), it.entry()))
             .map(MessageIdentity::of)
             .collect(Collectors.toSet());
     List<Message> unreported =
-        candidate
-            .reader()
-            .block(block)
-            .messages()
+        messages(candidate.object(), block)
             .filter(criteria::matches)
             .filter(message -> !duplicates.contains(MessageIdentity.of(message)))
             .toList();
     unreported.forEach(message -> listener.onMessage(candidate.source(), message));
     if (!unreported.isEmpty()) {
-      recent.add(new ReportedBlock(candidate.reader(), block));
+      recent.add(new ReportedBlock(candidate.object(), block));
     }
     if (recent.size() > MAX_REMEMBERED_BLOCKS) {
       recent.removeFirst();

@@ -3,7 +3,9 @@ package io.escrowmq.archive.offline;
 import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.storage.Bytes;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +19,17 @@ record BackupInventory(List<FileEntry> files) {
   record FileEntry(String path, List<Chunk> chunks) {}
 
   /** A part of a file, named by the SHA-256 of its uncompressed bytes. */
-  record Chunk(Bytes sha256, int sizeBytes) {}
+  record Chunk(Bytes sha256, int sizeBytes) {
+
+    /** Decompresses an object. Throws {@link IllegalArgumentException} if it is not this chunk. */
+    byte[] decode(byte[] stored) {
+      byte[] plain = ZlibCodec.decompress(ByteBuffer.wrap(stored), sizeBytes);
+      if (!ObjectChecksums.sha256(plain).equals(sha256)) {
+        throw new IllegalArgumentException("the chunk does not match its SHA-256");
+      }
+      return plain;
+    }
+  }
 
   Stream<Chunk> chunks() {
     return files.stream().flatMap(file -> file.chunks().stream());

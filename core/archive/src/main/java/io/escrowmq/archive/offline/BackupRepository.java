@@ -5,14 +5,10 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
-import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.offline.BackupInventory.Chunk;
 import io.escrowmq.archive.offline.BackupInventory.FileEntry;
-import io.escrowmq.codec.ZlibCodec;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,7 +47,7 @@ public record BackupRepository(Bucket bucket) {
 
   /** Returns the finished backups, oldest first. */
   public List<ArchivedBackup> list() {
-    return bucket.list(ArchivedBackup.FOLDER).stream()
+    return bucket.listOriginals(ArchivedBackup.FOLDER).stream()
         .flatMap(it -> ArchivedBackup.of(it).stream())
         .sorted(Comparator.comparing(ArchivedBackup::takenAt))
         .toList();
@@ -59,26 +56,34 @@ public record BackupRepository(Bucket bucket) {
   /**
    * Uploads a folder under its name, and then deletes the expired backups of the series.
    *
+   * @param lockMode locks the inventory and all of its chunks until the backup expires
    * @param progress receives the size of each finished chunk
    */
-  public void upload(String series, Instant takenAt, Path folder, LongConsumer progress)
+  public void upload(
+      String series, Instant takenAt, Path folder, ObjectLock.Mode lockMode, LongConsumer progress)
       throws IOException {
-    // Only chunks that an inventory lists are reused. Any other chunk may be left from an upload
-    // that failed its verification.
-    Set<String> reusable = usedChunks(series);
-    reusable.retainAll(storedChunks(series).keySet());
+    ObjectLock lock =
+        lockMode == ObjectLock.Mode.OFF
+            ? ObjectLock.NONE
+            : bucket
+                .defaultRetention()
+                .strengthen(
+                    new ObjectLock(
+                        lockMode, takenAt.plus(ArchiveOptions.DELETION_DELAY).toEpochMilli()),
+                    takenAt.toEpochMilli());
+    ChunkUploader uploader =
+        new ChunkUploader(bucket, chunkFolder(series), reusableChunks(series), lock);
     List<FileEntry> files = new ArrayList<>();
     try (Stream<Path> tree = Files.walk(folder)) {
       for (Path file : tree.filter(Files::isRegularFile).sorted().toList()) {
         files.add(
-            new FileEntry(
-                folder.relativize(file).toString(), uploadFile(series, file, reusable, progress)));
+            new FileEntry(folder.relativize(file).toString(), uploader.upload(file, progress)));
       }
     }
     bucket.putVerified(
         ArchivedBackup.inventoryName(series, takenAt, String.valueOf(folder.getFileName())),
         new BackupInventory(files).encode(),
-        ObjectLock.NONE);
+        lock);
     try {
       prune(series, takenAt.minus(ArchiveOptions.DELETION_DELAY));
     } catch (ArchiveException e) {
@@ -89,34 +94,58 @@ public record BackupRepository(Bucket bucket) {
     }
   }
 
-  private List<Chunk> uploadFile(
-      String series, Path file, Set<String> reusable, LongConsumer progress) throws IOException {
-    List<Chunk> chunks = new ArrayList<>();
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] plain = in.readNBytes(BackupInventory.MAX_CHUNK_BYTES);
-      while (plain.length > 0) {
-        Chunk chunk = new Chunk(ObjectChecksums.sha256(plain), plain.length);
-        String name = chunkFolder(series) + chunk.sha256();
-        if (reusable.add(name)) {
-          bucket.putVerified(name, ZlibCodec.compress(plain), ObjectLock.NONE);
-        }
-        chunks.add(chunk);
-        progress.accept(plain.length);
-        plain = in.readNBytes(BackupInventory.MAX_CHUNK_BYTES);
+  /**
+   * Returns the chunks that an intact inventory lists. Any other chunk may be left from an upload
+   * that failed its verification.
+   */
+  private Set<String> reusableChunks(String series) {
+    Set<String> names = new HashSet<>();
+    for (ArchivedBackup backup : backupsOf(series)) {
+      try {
+        chunkNames(backup).forEach(names::add);
+      } catch (ArchiveException e) {
+        // A locked inventory cannot be deleted, so its damage must not prevent new backups.
+        e.throwUnlessDamage();
+        LOG.warn("the backup {} cannot be restored: {}", backup.id(), e.getMessage());
       }
     }
-    return chunks;
+    return names;
   }
 
   private void prune(String series, Instant before) {
-    backupsOf(series).reversed().stream()
-        .skip(MIN_KEPT_BACKUPS)
-        .filter(it -> it.takenAt().isBefore(before))
-        .forEach(it -> bucket.delete(it.inventory()));
-    Set<String> used = usedChunks(series);
-    bucket.list(chunkFolder(series)).stream()
-        .filter(it -> !used.contains(it.name()))
-        .forEach(bucket::delete);
+    List<String> newest =
+        backupsOf(series).reversed().stream()
+            .limit(MIN_KEPT_BACKUPS)
+            .map(ArchivedBackup::id)
+            .toList();
+    purge(
+        ArchivedBackup.FOLDER + series + "/",
+        inventory ->
+            ArchivedBackup.of(inventory)
+                .filter(it -> it.takenAt().isBefore(before) && !newest.contains(it.id()))
+                .isPresent());
+    Set<String> used =
+        backupsOf(series).stream().flatMap(this::chunkNames).collect(Collectors.toSet());
+    purge(chunkFolder(series), chunk -> !used.contains(chunk.name()));
+  }
+
+  /** Includes objects below delete markers, and continues after an object that is still locked. */
+  private void purge(String folder, Predicate<StoredObject> expired) {
+    List<String> rejections = new ArrayList<>();
+    for (StoredObject object : bucket.listVersions(folder).stream().filter(expired).toList()) {
+      try {
+        bucket.purge(object);
+      } catch (ArchiveException e) {
+        e.throwUnlessRejection();
+        rejections.add(e.getMessage());
+      }
+    }
+    if (!rejections.isEmpty()) {
+      LOG.warn(
+          "{} objects of old backups stay in the bucket until a later backup can delete them: {}",
+          rejections.size(),
+          rejections.getFirst());
+    }
   }
 
   /** Returns the total size of a backup's files. */
@@ -138,34 +167,23 @@ public record BackupRepository(Bucket bucket) {
           if (object == null) {
             throw ArchiveException.damaged(name, "is missing", null);
           }
-          out.write(read(object, bytes -> verified(chunk, bytes)));
+          out.write(read(object, chunk::decode));
           progress.accept(chunk.sizeBytes());
         }
       }
     }
   }
 
-  private static byte[] verified(Chunk chunk, byte[] stored) {
-    byte[] plain = ZlibCodec.decompress(ByteBuffer.wrap(stored), chunk.sizeBytes());
-    if (!ObjectChecksums.sha256(plain).equals(chunk.sha256())) {
-      throw new IllegalArgumentException("the chunk does not match its SHA-256");
-    }
-    return plain;
-  }
-
   private List<ArchivedBackup> backupsOf(String series) {
     return list().stream().filter(it -> it.series().equals(series)).toList();
   }
 
-  private Set<String> usedChunks(String series) {
-    return backupsOf(series).stream()
-        .flatMap(it -> inventory(it).chunks())
-        .map(it -> chunkFolder(series) + it.sha256())
-        .collect(Collectors.toCollection(HashSet::new));
+  private Stream<String> chunkNames(ArchivedBackup backup) {
+    return inventory(backup).chunks().map(it -> chunkFolder(backup.series()) + it.sha256());
   }
 
   private Map<String, StoredObject> storedChunks(String series) {
-    return bucket.list(chunkFolder(series)).stream()
+    return bucket.listVersions(chunkFolder(series)).stream()
         .collect(Collectors.toMap(StoredObject::name, it -> it, (newer, _) -> newer));
   }
 
@@ -174,6 +192,10 @@ public record BackupRepository(Bucket bucket) {
   }
 
   private <T> T read(StoredObject object, Function<byte[], T> decoder) {
+    return bucket.readIntact(object, version -> decode(version, decoder));
+  }
+
+  private <T> T decode(StoredObject object, Function<byte[], T> decoder) {
     try {
       return decoder.apply(bucket.getAll(object, MAX_OBJECT_BYTES));
     } catch (IllegalArgumentException e) {

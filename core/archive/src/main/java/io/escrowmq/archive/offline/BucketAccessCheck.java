@@ -2,6 +2,7 @@ package io.escrowmq.archive.offline;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.DefaultRetention;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.ObjectChecksums;
@@ -21,9 +22,10 @@ public record BucketAccessCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSou
   private static final Duration LOCK_DURATION = Duration.ofMinutes(20);
 
   /**
-   * Reports each step that has passed, and throws {@link ArchiveException} at the first failure.
+   * Reports each step that has passed and each warning, and throws {@link ArchiveException} at the
+   * first failure.
    */
-  public void run(Consumer<String> passed) {
+  public void run(Consumer<String> passed, Consumer<String> warnings) {
     byte[] content = new byte[PROBE_BYTES];
     new Random(time.nanos()).nextBytes(content);
     String name = FOLDER + ObjectChecksums.sha256(content);
@@ -35,9 +37,16 @@ public record BucketAccessCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSou
     passed.accept("read a range");
     require(isListed(name), "does not list a new object");
     passed.accept("list");
-    bucket.delete(probe);
-    require(!isListed(name), "still lists a deleted object");
-    passed.accept("delete");
+    DefaultRetention retention = bucket.defaultRetention();
+    if (retention.equals(DefaultRetention.NONE)) {
+      checkDeletion(probe);
+      passed.accept("delete");
+    } else {
+      warnings.accept(
+          "deletion was not tested: the bucket's default retention (%s) locks every object, including backups and %s"
+              .formatted(retention, name));
+      retention.conflictWith(lockMode).ifPresent(warnings);
+    }
     if (lockMode != ObjectLock.Mode.OFF) {
       checkLock(name + "-locked", content);
       passed.accept(
@@ -49,10 +58,26 @@ public record BucketAccessCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSou
     }
   }
 
+  private void checkDeletion(StoredObject probe) {
+    try {
+      bucket.purge(probe);
+    } catch (ArchiveException e) {
+      e.throwUnlessRejection();
+      throw ArchiveException.unavailable(
+          e.getMessage(),
+          "Allow s3:DeleteObject and s3:DeleteObjectVersion. If the bucket has a default retention,"
+              + " allow s3:GetBucketObjectLockConfiguration, so that the archive can take it into account.",
+          e);
+    }
+    require(!isListed(probe.name()), "still lists a deleted object");
+  }
+
   private void checkLock(String name, byte[] content) {
+    long untilMs = time.nowMs() + LOCK_DURATION.toMillis();
     StoredObject locked =
-        bucket.putVerified(
-            name, content, new ObjectLock(lockMode, time.nowMs() + LOCK_DURATION.toMillis()));
+        bucket.putVerified(name, content, new ObjectLock(lockMode, untilMs - 1000));
+    // Backups extend the locks of unchanged chunks.
+    bucket.lock(locked, new ObjectLock(lockMode, untilMs));
     try {
       bucket.delete(locked);
     } catch (ArchiveException _) {

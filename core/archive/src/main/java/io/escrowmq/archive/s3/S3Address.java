@@ -45,6 +45,14 @@ public record S3Address(String origin, List<String> segments) {
     return AMAZON_VIRTUAL_HOST.matcher(origin).matches();
   }
 
+  /** Returns the regional token service of an Amazon bucket; empty for other object stores. */
+  public Optional<String> stsEndpoint(String region) {
+    return Stream.of(".amazonaws.com", ".amazonaws.com.cn")
+        .filter(origin::endsWith)
+        .findFirst()
+        .map(domain -> "https://sts." + region + domain);
+  }
+
   /**
    * Returns the bucket's URL without the prefix. In path style, {@code segments} must not be empty.
    */

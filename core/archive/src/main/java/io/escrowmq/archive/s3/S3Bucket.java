@@ -1,23 +1,25 @@
 package io.escrowmq.archive.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.DefaultRetention;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.s3.S3Transport.S3Request;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
@@ -26,19 +28,27 @@ import software.amazon.awssdk.http.SdkHttpMethod;
  */
 public final class S3Bucket implements Bucket {
 
-  private static final int MAX_DOCUMENT_BYTES = 4 << 20;
+  private static final Duration RETENTION_REFRESH_INTERVAL = Duration.ofMinutes(1);
   private static final int PARTIAL_CONTENT = 206;
   private static final byte[] NO_BODY = {};
 
   private final S3Options options;
   private final S3Transport transport;
+  private final TimeSource time;
+  private final S3Lister lister;
+  private final S3Lister versionLister;
+  private volatile CachedRetention retention =
+      new CachedRetention(DefaultRetention.NONE, Long.MIN_VALUE);
 
-  private record ListedObject(StoredObject object, Instant modifiedAt) {}
+  private record CachedRetention(DefaultRetention value, long validUntilMs) {}
 
   /** Creates the client without contacting the bucket. */
   public S3Bucket(S3Options options, TimeSource time) {
     this.options = options;
     this.transport = new S3Transport(options, time);
+    this.time = time;
+    this.lister = new S3Lister(options, transport, options.listsVersions());
+    this.versionLister = new S3Lister(options, transport, true);
   }
 
   @Override
@@ -47,20 +57,17 @@ public final class S3Bucket implements Bucket {
     headers.put("Content-Type", "application/octet-stream");
     // Always send Content-MD5: object lock requires the header, and some servers do not verify the
     // signed SHA-256 of the body.
-    headers.put("Content-MD5", Base64.getEncoder().encodeToString(ObjectChecksums.md5(content)));
+    headers.put("Content-MD5", md5Of(content));
+    options.encryption().addTo(headers);
     boolean locked = lock.mode() != ObjectLock.Mode.OFF;
     if (locked) {
       headers.put("x-amz-object-lock-mode", lock.mode().name());
-      headers.put(
-          "x-amz-object-lock-retain-until-date",
-          Instant.ofEpochSecond(Math.ceilDiv(lock.untilMs(), 1000)).toString());
+      headers.put("x-amz-object-lock-retain-until-date", endOf(lock));
     }
     S3Request request =
         new S3Request(
-            SdkHttpMethod.PUT, options.prefix() + name, Map.of(), headers, MAX_DOCUMENT_BYTES);
-    String version =
-        versionOf(
-            transport.send(request, content).headers().firstValue("x-amz-version-id").orElse(""));
+            SdkHttpMethod.PUT, options.prefix() + name, Map.of(), headers, S3Document.MAX_BYTES);
+    String version = versionOf(transport.send(request, content));
     StoredObject stored = new StoredObject(name, version, content.length);
     if (locked && version.isEmpty()) {
       delete(stored);
@@ -72,7 +79,87 @@ public final class S3Bucket implements Bucket {
     return stored;
   }
 
-  private static String versionOf(String id) {
+  @Override
+  public void lock(StoredObject object, ObjectLock lock) {
+    byte[] body =
+        ("<Retention xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">"
+                + "<Mode>%s</Mode><RetainUntilDate>%s</RetainUntilDate></Retention>")
+            .formatted(lock.mode(), endOf(lock))
+            .getBytes(UTF_8);
+    Map<String, String> query = new TreeMap<>(queryOf(object));
+    query.put("retention", "");
+    Map<String, String> headers = Map.of("Content-MD5", md5Of(body));
+    transport.send(
+        new S3Request(
+            SdkHttpMethod.PUT,
+            options.prefix() + object.name(),
+            query,
+            headers,
+            S3Document.MAX_BYTES),
+        body);
+  }
+
+  @Override
+  public DefaultRetention defaultRetention() {
+    if (time.steadyMs() >= retention.validUntilMs()) {
+      retention =
+          new CachedRetention(
+              readDefaultRetention(), time.steadyMs() + RETENTION_REFRESH_INTERVAL.toMillis());
+    }
+    return retention.value();
+  }
+
+  private DefaultRetention readDefaultRetention() {
+    S3Request request =
+        new S3Request(
+            SdkHttpMethod.GET, "", Map.of("object-lock", ""), Map.of(), S3Document.MAX_BYTES);
+    try {
+      return S3Document.parse(transport.send(request, NO_BODY).body()).stream()
+          .flatMap(it -> it.children("Rule").stream())
+          .flatMap(it -> it.children("DefaultRetention").stream())
+          .filter(it -> it.text("Mode").matches("GOVERNANCE|COMPLIANCE"))
+          .map(it -> new DefaultRetention(ObjectLock.Mode.valueOf(it.text("Mode")), periodOf(it)))
+          .findFirst()
+          .orElse(DefaultRetention.NONE);
+    } catch (ArchiveException e) {
+      // A rejection means no object lock, or no permission to read the configuration. Other errors
+      // matter only to an archive with locks, which could weaken the unknown default.
+      if (options.listsVersions()) {
+        e.throwUnlessRejection();
+      }
+      return DefaultRetention.NONE;
+    }
+  }
+
+  /**
+   * Counts every possible leap day, so that the result is never shorter than the bucket's period.
+   */
+  private static Duration periodOf(S3Document retention) {
+    long years = countOf(retention.text("Years"));
+    return Duration.ofDays(countOf(retention.text("Days")) + years * 365 + Math.ceilDiv(years, 4));
+  }
+
+  private static long countOf(String text) {
+    return text.matches("[0-9]{1,6}") ? Long.parseLong(text) : 0;
+  }
+
+  private static String md5Of(byte[] body) {
+    return Base64.getEncoder().encodeToString(ObjectChecksums.md5(body));
+  }
+
+  private static String endOf(ObjectLock lock) {
+    return Instant.ofEpochSecond(Math.ceilDiv(lock.untilMs(), 1000)).toString();
+  }
+
+  private static Map<String, String> queryOf(StoredObject object) {
+    return object.versionId().isEmpty() ? Map.of() : Map.of("versionId", object.versionId());
+  }
+
+  private static String versionOf(HttpResponse<byte[]> response) {
+    return versionOf(response.headers().firstValue("x-amz-version-id").orElse(""));
+  }
+
+  static String versionOf(String id) {
     return id.equals("null") ? "" : id;
   }
 
@@ -83,7 +170,7 @@ public final class S3Bucket implements Bucket {
     HttpResponse<byte[]> response = send(SdkHttpMethod.GET, object, range, length);
     byte[] bytes = response.body();
     if (bytes.length > length || (position > 0 && response.statusCode() != PARTIAL_CONTENT)) {
-      throw invalidResponse("ignored the byte range of a request");
+      throw transport.invalidResponse("ignored the byte range of a request");
     }
     if (bytes.length < length) {
       throw ArchiveException.damaged(object.name(), "is truncated", null);
@@ -98,123 +185,70 @@ public final class S3Bucket implements Bucket {
     } catch (ArchiveException e) {
       // Some servers answer NoSuchKey or NoSuchVersion, which map to DAMAGED. The object is gone,
       // so the delete has succeeded.
-      if (e.reason() != ArchiveException.Reason.DAMAGED) {
-        throw e;
-      }
+      e.throwUnlessDamage();
+    }
+  }
+
+  /**
+   * Looks the versions up, because S3 reports success for the deletion of an unknown version id.
+   * The lookup is repeated, because deleting a version without an id may only hide that version.
+   */
+  @Override
+  public void purge(StoredObject object) {
+    List<StoredObject> entries = entriesOf(object.name());
+    if (entries.isEmpty() && !object.versionId().isEmpty()) {
+      delete(object); // The version may be hidden from credentials that cannot list versions.
+    }
+    Set<StoredObject> deleted = new HashSet<>();
+    while (deleted.addAll(entries)) {
+      entries.forEach(this::delete);
+      entries = entriesOf(object.name());
+    }
+  }
+
+  private List<StoredObject> entriesOf(String name) {
+    try {
+      return versionLister.entriesOf(name);
+    } catch (ArchiveException e) {
+      e.throwUnlessRejection();
+    }
+    // Without a listing of versions, a read reveals the id of the current version.
+    try {
+      HttpResponse<byte[]> current =
+          send(SdkHttpMethod.GET, new StoredObject(name, "", 1), Map.of("Range", "bytes=0-0"), 1);
+      return List.of(new StoredObject(name, versionOf(current), 0));
+    } catch (ArchiveException e) {
+      e.throwUnlessDamage();
+      return List.of();
     }
   }
 
   private HttpResponse<byte[]> send(
       SdkHttpMethod method, StoredObject object, Map<String, String> headers, int expectedBytes) {
-    Map<String, String> query =
-        object.versionId().isEmpty() ? Map.of() : Map.of("versionId", object.versionId());
-    int maxBytes = Math.max(expectedBytes, MAX_DOCUMENT_BYTES);
+    Map<String, String> query = queryOf(object);
+    int maxBytes = Math.max(expectedBytes, S3Document.MAX_BYTES);
     return transport.send(
         new S3Request(method, options.prefix() + object.name(), query, headers, maxBytes), NO_BODY);
   }
 
   @Override
   public List<StoredObject> list(String folder) {
-    List<ListedObject> objects = new ArrayList<>();
-    forEachPage(
-        Map.of("prefix", options.prefix() + folder),
-        page ->
-            page.children(options.listsVersions() ? "Version" : "Contents").stream()
-                .filter(entry -> !entry.text("Key").endsWith("/"))
-                .forEach(entry ->
-                    objects.add(new ListedObject(objectOf(entry, folder), modifiedAt(entry)))));
-    // Sort here, because not every server lists the newest version of an object first.
-    return objects.stream()
-        .sorted(
-            Comparator.comparing((ListedObject it) -> it.object().name())
-                .thenComparing(ListedObject::modifiedAt, Comparator.reverseOrder()))
-        .map(ListedObject::object)
-        .toList();
+    return lister.list(folder);
   }
 
-  /**
-   * Returns an entry's modification time. All entries without a valid time get the epoch, so that
-   * sorting keeps them in the server's order.
-   */
-  private static Instant modifiedAt(S3Document entry) {
+  @Override
+  public List<StoredObject> listVersions(String prefix) {
     try {
-      return Instant.parse(entry.text("LastModified"));
-    } catch (DateTimeParseException _) {
-      return Instant.EPOCH;
+      return versionLister.list(prefix);
+    } catch (ArchiveException e) {
+      e.throwUnlessRejection();
+      return list(prefix);
     }
   }
 
   @Override
   public List<String> folders(String parent) {
-    List<String> folders = new ArrayList<>();
-    forEachPage(
-        Map.of("prefix", options.prefix() + parent, "delimiter", "/"),
-        page ->
-            page.children("CommonPrefixes")
-                .forEach(entry -> folders.add(nameOf(entry.text("Prefix"), parent))));
-    return folders;
-  }
-
-  private void forEachPage(Map<String, String> selection, Consumer<S3Document> action) {
-    Map<String, String> cursor = Map.of();
-    while (true) {
-      S3Document page = listPage(selection, cursor);
-      action.accept(page);
-      // A short or empty page is not the end of a listing.
-      if (page.text("IsTruncated").equals("false")) {
-        return;
-      }
-      Map<String, String> next = cursorAfter(page);
-      if (next.equals(cursor) || next.values().stream().allMatch(String::isEmpty)) {
-        throw invalidResponse("sent a listing that cannot be continued");
-      }
-      cursor = next;
-    }
-  }
-
-  private S3Document listPage(Map<String, String> selection, Map<String, String> cursor) {
-    Map<String, String> query = new TreeMap<>(cursor);
-    query.putAll(options.listsVersions() ? Map.of("versions", "") : Map.of("list-type", "2"));
-    // Omit an empty version marker, which results from a page that ends with a folder.
-    query.remove("version-id-marker", "");
-    query.putAll(selection);
-    S3Request request = new S3Request(SdkHttpMethod.GET, "", query, Map.of(), MAX_DOCUMENT_BYTES);
-    return S3Document.parse(transport.send(request, NO_BODY).body())
-        .orElseThrow(() -> invalidResponse("sent a listing that is not XML"));
-  }
-
-  private Map<String, String> cursorAfter(S3Document page) {
-    return options.listsVersions()
-        ? Map.of(
-            "key-marker",
-            page.text("NextKeyMarker"),
-            "version-id-marker",
-            page.text("NextVersionIdMarker"))
-        : Map.of("continuation-token", page.text("NextContinuationToken"));
-  }
-
-  private StoredObject objectOf(S3Document entry, String folder) {
-    if (!entry.text("Size").matches("[0-9]{1,18}")) {
-      throw invalidResponse("sent a listing with an invalid entry");
-    }
-    return new StoredObject(
-        nameOf(entry.text("Key"), folder),
-        versionOf(entry.text("VersionId")),
-        Long.parseLong(entry.text("Size")));
-  }
-
-  private String nameOf(String key, String folder) {
-    if (!key.startsWith(options.prefix() + folder)) {
-      throw invalidResponse("sent a listing with an entry of another folder");
-    }
-    return key.substring(options.prefix().length());
-  }
-
-  private ArchiveException invalidResponse(String defect) {
-    return ArchiveException.unavailable(
-        options.bucketUrl() + " " + defect,
-        "Check that escrowmq.archive.url names the S3 port, and check escrowmq.archive.path-style.",
-        null);
+    return lister.folders(parent);
   }
 
   @Override

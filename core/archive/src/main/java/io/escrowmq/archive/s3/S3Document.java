@@ -16,6 +16,8 @@ import org.xml.sax.helpers.DefaultHandler;
 /** An element of an XML response. Not thread-safe. */
 record S3Document(Node element) {
 
+  static final int MAX_BYTES = 4 << 20;
+
   /** Returns the root element; empty if the body is not XML, such as a proxy's error page. */
   static Optional<S3Document> parse(byte[] body) {
     try {

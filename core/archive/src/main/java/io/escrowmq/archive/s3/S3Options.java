@@ -1,7 +1,6 @@
 package io.escrowmq.archive.s3;
 
 import java.time.Duration;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -9,7 +8,6 @@ import javax.net.ssl.SSLContext;
  *
  * @param bucketUrl the bucket's root, without a final slash
  * @param prefix the start of all keys: empty, or ending with a slash
- * @param secret called for each request, so that a changed secret needs no restart
  * @param listsVersions whether listings include versions that were overwritten or deleted by name
  * @param timeout the time limit of one attempt of a request, including the transfer of the body
  */
@@ -17,8 +15,8 @@ public record S3Options(
     String bucketUrl,
     String prefix,
     String region,
-    String accessKey,
-    Supplier<String> secret,
+    S3Credentials credentials,
+    S3Encryption encryption,
     SSLContext tls,
     boolean listsVersions,
     Duration timeout) {}

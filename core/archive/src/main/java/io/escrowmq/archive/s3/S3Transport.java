@@ -25,7 +25,6 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
-import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** Signs, sends and retries S3 requests. Redirects are not followed. Thread-safe. */
 final class S3Transport implements AutoCloseable {
@@ -71,7 +70,7 @@ final class S3Transport implements AutoCloseable {
         }
         S3Error error = S3Error.of(response);
         if (!error.isRetriable() || attempt == MAX_ATTEMPTS) {
-          throw error.toException(options.bucketUrl(), request.method().name(), request.key());
+          throw error.toException(options.bucketUrl(), request);
         }
       } catch (ExecutionException e) {
         if (attempt == MAX_ATTEMPTS) {
@@ -112,8 +111,7 @@ final class S3Transport implements AutoCloseable {
     SdkHttpRequest signed =
         signer
             .sign(it ->
-                it.identity(
-                        AwsCredentialsIdentity.create(options.accessKey(), options.secret().get()))
+                it.identity(options.credentials().resolve())
                     .request(unsigned.build())
                     .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
                     .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
@@ -141,6 +139,13 @@ final class S3Transport implements AutoCloseable {
         : HttpRequest.BodyPublishers.fromPublisher(
             HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)),
             body.length);
+  }
+
+  ArchiveException invalidResponse(String defect) {
+    return ArchiveException.unavailable(
+        options.bucketUrl() + " " + defect,
+        "Check that escrowmq.archive.url names the S3 port, and check escrowmq.archive.path-style.",
+        null);
   }
 
   private ArchiveException unreachable(String why, Exception cause) {

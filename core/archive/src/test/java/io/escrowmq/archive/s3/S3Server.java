@@ -99,8 +99,8 @@ public record S3Server(Process process, int port, boolean locks) implements Auto
           "http://127.0.0.1:" + port + "/messages",
           "production/",
           "us-east-1",
-          "test",
-          () -> secret,
+          new AccessKeyCredentials("test", () -> secret),
+          S3Encryption.BUCKET_DEFAULT,
           SSLContext.getDefault(),
           locks,
           Duration.ofMinutes(2));

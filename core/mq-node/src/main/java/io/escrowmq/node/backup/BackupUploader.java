@@ -35,6 +35,7 @@ record BackupUploader(ArchiveOptions archive) {
                 series(folder.resolveSibling(SERIES_FILE)),
                 backup.manifest().takenAt(),
                 folder,
+                archive.lock(),
                 bytes ->
                     progress.progress(
                         BackupStep.UPLOAD, Math.min(total, done.addAndGet(bytes)), total));

@@ -5,11 +5,17 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.DirectoryBucket;
 import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.s3.AccessKeyCredentials;
+import io.escrowmq.archive.s3.ProfileFileCredentials;
 import io.escrowmq.archive.s3.S3Address;
 import io.escrowmq.archive.s3.S3Bucket;
+import io.escrowmq.archive.s3.S3Credentials;
+import io.escrowmq.archive.s3.S3Encryption;
 import io.escrowmq.archive.s3.S3Options;
+import io.escrowmq.archive.s3.WebIdentityCredentials;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.spi.storage.TimeSource;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.springframework.util.unit.DataSize;
 
 /** Checks that the archive's settings fit together, and converts them. Contacts no bucket. */
@@ -24,6 +31,9 @@ public final class ArchiveOptionsFactory {
 
   private static final String PREFIX = ArchiveSettings.PREFIX + ".";
   private static final Duration DEFAULT_MAX_AGE = Duration.ofDays(90);
+  private static final String CREDENTIALS_REMEDY =
+      "Set exactly one of these: %1$saccess-key with %1$ssecret-file, %1$scredentials-file, or %1$sweb-identity-token-file."
+          .formatted(PREFIX);
 
   private ArchiveOptionsFactory() {}
 
@@ -72,7 +82,7 @@ public final class ArchiveOptionsFactory {
     require(
         !archive.hasS3Settings(),
         "url",
-        "a directory has no access-key, secret-file, tls-authority, path-style, region, timeout or lock",
+        "a directory has no credentials, sse, tls-authority, path-style, region, timeout or lock",
         "Remove these settings, or use an S3 bucket.");
     Path root = Path.of(archive.url().substring(ArchiveSettings.FILE_SCHEME.length()));
     return () -> new DirectoryBucket(root);
@@ -88,27 +98,109 @@ public final class ArchiveOptionsFactory {
             + PREFIX
             + "path-style=false if the host name contains the bucket.");
     require(
-        !archive.accessKey().isEmpty() && archive.secretFile() != null,
-        "access-key",
-        "an S3 bucket needs credentials",
-        "Set both " + PREFIX + "access-key and " + PREFIX + "secret-file.");
-    require(
-        archive.tlsAuthority() == null || address.origin().startsWith("https:"),
+        archive.tlsAuthority() == null
+            || address.origin().startsWith("https:")
+            || Objects.toString(archive.stsEndpoint(), "").startsWith("https:"),
         "tls-authority",
         "the bucket's address does not use TLS",
         "Use an https:// address, or remove this setting.");
-    String _ = readSecret(archive);
+    SSLContext tls = TrustedAuthorities.read(PREFIX, archive.tlsAuthority());
+    S3Encryption encryption = encryption(archive);
     S3Options options =
         new S3Options(
             address.bucketUrl(pathStyle),
             address.prefix(pathStyle),
             archive.region(),
-            archive.accessKey(),
-            () -> currentSecret(archive),
-            TrustedAuthorities.read(PREFIX, archive.tlsAuthority()),
+            credentials(archive, address, tls),
+            encryption,
+            tls,
             archive.lock() != ObjectLock.Mode.OFF,
             archive.timeout());
     return () -> new S3Bucket(options, TimeSource.system());
+  }
+
+  private static S3Encryption encryption(ArchiveSettings archive) {
+    String key = archive.sseKmsKeyId();
+    String algorithm = Objects.requireNonNullElse(archive.sse(), key.isEmpty() ? "" : "aws:kms");
+    require(
+        key.isEmpty() || algorithm.startsWith("aws:kms"),
+        "sse-kms-key-id",
+        algorithm + " uses no KMS key",
+        "Set " + PREFIX + "sse=aws:kms, or remove this setting.");
+    return new S3Encryption(algorithm, key);
+  }
+
+  private static S3Credentials credentials(
+      ArchiveSettings archive, S3Address address, SSLContext tls) {
+    requireOneSource(archive);
+    Path tokenFile = archive.webIdentityTokenFile();
+    if (tokenFile != null) {
+      URI endpoint = stsEndpoint(archive, address);
+      return validated(
+          "web-identity-token-file",
+          new WebIdentityCredentials(
+              tokenFile, archive.roleArn(), endpoint, archive.region(), tls));
+    }
+    Path credentialsFile = archive.credentialsFile();
+    if (credentialsFile != null) {
+      return validated("credentials-file", new ProfileFileCredentials(credentialsFile));
+    }
+    require(
+        !archive.accessKey().isEmpty() && archive.secretFile() != null,
+        "access-key",
+        "an S3 bucket needs credentials",
+        CREDENTIALS_REMEDY);
+    String _ = readSecret(archive);
+    return new AccessKeyCredentials(archive.accessKey(), () -> currentSecret(archive));
+  }
+
+  private static void requireOneSource(ArchiveSettings archive) {
+    boolean key = !archive.accessKey().isEmpty() || archive.secretFile() != null;
+    boolean file = archive.credentialsFile() != null;
+    boolean token = archive.webIdentityTokenFile() != null;
+    require(
+        Collections.frequency(List.of(key, file, token), true) <= 1,
+        file ? "credentials-file" : "web-identity-token-file",
+        "several sources of credentials are set",
+        CREDENTIALS_REMEDY);
+    require(
+        token || (archive.roleArn().isEmpty() && archive.stsEndpoint() == null),
+        "web-identity-token-file",
+        "role-arn and sts-endpoint need a web identity token",
+        "Set the token's file, or remove these settings.");
+  }
+
+  private static URI stsEndpoint(ArchiveSettings archive, S3Address address) {
+    String configured = archive.stsEndpoint();
+    if (configured != null) {
+      return URI.create(configured);
+    }
+    Optional<String> amazon = address.stsEndpoint(archive.region());
+    require(
+        amazon.isPresent(),
+        "sts-endpoint",
+        "the token service of this object store is unknown",
+        "Set its address. For MinIO, that is " + address.origin() + ".");
+    require(
+        !archive.roleArn().isEmpty(),
+        "role-arn",
+        "Amazon's token service needs a role",
+        "Set the ARN of the role that trusts the token.");
+    return URI.create(amazon.orElseThrow());
+  }
+
+  private static S3Credentials validated(String setting, S3Credentials credentials) {
+    try {
+      credentials.validate();
+      return credentials;
+    } catch (ArchiveException e) {
+      throw new NodeStartException(
+          "The archive's credentials cannot be read",
+          PREFIX + setting,
+          e.getMessage(),
+          e.remedy(),
+          e);
+    }
   }
 
   private static String readSecret(ArchiveSettings archive) {

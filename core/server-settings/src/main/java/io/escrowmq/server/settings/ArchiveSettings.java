@@ -6,6 +6,7 @@ import io.escrowmq.archive.s3.S3Address;
 import io.escrowmq.broker.topics.TopicAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -16,6 +17,12 @@ public record ArchiveSettings(
     @DefaultValue("") String url,
     @DefaultValue("") String accessKey,
     @Nullable Path secretFile,
+    @Nullable Path credentialsFile,
+    @Nullable Path webIdentityTokenFile,
+    @DefaultValue("") String roleArn,
+    @Nullable String stsEndpoint,
+    @Nullable String sse,
+    @DefaultValue("") String sseKmsKeyId,
     @DefaultValue(DEFAULT_REGION) String region,
     @Nullable Boolean pathStyle,
     @Nullable Path tlsAuthority,
@@ -53,6 +60,20 @@ public record ArchiveSettings(
         .require("region", region.matches("[\\w-]+"), " must be a name such as eu-central-1")
         .require("access-key", accessKey.matches("\\p{Graph}*"), " must be ASCII without spaces")
         .require(
+            "role-arn",
+            roleArn.matches("(arn:\\p{Graph}+)?"),
+            " must be an ARN such as arn:aws:iam::123456789012:role/escrowmq")
+        .require(
+            "sts-endpoint",
+            stsEndpoint == null || S3Address.parse(stsEndpoint).isPresent(),
+            " must be https://HOST[:PORT][/PATH], without a user or a query")
+        .require(
+            "sse",
+            sse == null || sse.matches("AES256|aws:kms(:dsse)?"),
+            " must be AES256, aws:kms or aws:kms:dsse")
+        .require(
+            "sse-kms-key-id", sseKmsKeyId.matches("\\p{Graph}*"), " must be ASCII without spaces")
+        .require(
             "topics",
             selectorOf(topics).isValid(),
             " must be topic names with commas between them, of which at least one is not excluded."
@@ -81,10 +102,16 @@ public record ArchiveSettings(
 
   /** Whether any S3-specific setting differs from its default. */
   boolean hasS3Settings() {
-    return !accessKey.isEmpty()
-        || secretFile != null
-        || tlsAuthority != null
-        || pathStyle != null
+    return !(accessKey + roleArn + sseKmsKeyId).isEmpty()
+        || Stream.<@Nullable Object>of(
+                secretFile,
+                credentialsFile,
+                webIdentityTokenFile,
+                stsEndpoint,
+                sse,
+                tlsAuthority,
+                pathStyle)
+            .anyMatch(Objects::nonNull)
         || lock != ObjectLock.Mode.OFF
         || !region.equals(DEFAULT_REGION)
         || !timeout.equals(Duration.ofMinutes(DEFAULT_TIMEOUT_MINUTES));

@@ -31,7 +31,7 @@ final class RawSettingValues {
    * Error messages omit the values of settings whose last key segment is in this set, because a URL
    * may contain a password.
    */
-  private static final Set<String> URLS = Set.of("endpoint", "url");
+  private static final Set<String> URLS = Set.of("endpoint", "sts-endpoint", "url");
 
   /** Matches a value that consists entirely of a reference to another setting or variable. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");

@@ -153,6 +153,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     }
     Stream.of(
             settings.archive().secretFile(),
+            settings.archive().credentialsFile(),
             settings.security().adminSecretFile(),
             settings.security().encryptionKeyFile(),
             settings.security().ldap().bindPasswordFile(),

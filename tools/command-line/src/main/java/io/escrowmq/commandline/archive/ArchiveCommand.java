@@ -38,7 +38,9 @@ public final class ArchiveCommand extends ParentCommand {
     ArchiveOptions archive = options.read();
     try (Bucket bucket = archive.bucket().get()) {
       new BucketAccessCheck(bucket, archive.lock(), TimeSource.system())
-          .run(step -> out().println("ok  " + step));
+          .run(
+              step -> out().println("ok  " + step),
+              warning -> out().println("warning: " + warning));
     }
     out().println(archive.url() + " can hold the archive");
     return ExitCode.OK;
