@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs a fixed set of seeds. {@code ./mq test --simulate} runs new ones. */
 class SimulationTest {
-  private static final int SEEDS = 12;
+  /** Cheap seeds that together cover all kinds of steps, and a copy and a restore onto a disk. */
+  private static final List<Integer> SEEDS = List.of(37, 93, 98, 100, 106, 125, 151, 157, 170, 172, 186, 203, 241, 269, 284);
+
   private static final int STEPS_ON_DISK = 30;
   private static final int MAX_SEED = 2_000;
 
@@ -24,9 +26,9 @@ class SimulationTest {
           throw new AssertionError(failure.report(), failure.cause());
         });
 
-    LongStream.rangeClosed(1, SEEDS).forEach(campaign::run);
+    SEEDS.forEach(campaign::run);
     // A new kind of step changes all scenarios, so the rarest steps may need further seeds.
-    LongStream.rangeClosed(SEEDS + 1, MAX_SEED)
+    LongStream.rangeClosed(1, MAX_SEED)
         .takeWhile(_ -> !campaign.uncovered().isEmpty())
         .filter(seed -> isLikelyToCover(Scenario.of(seed), campaign.uncovered()))
         .forEach(campaign::run);
