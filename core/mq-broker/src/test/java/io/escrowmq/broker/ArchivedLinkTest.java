@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.storage.Storage;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,22 @@ final class ArchivedLinkTest {
     copyDown();
     assertThat(shop.bodies("prices")).containsExactly("copied", "local");
     assertThat(shop.problems(centre)).isEmpty();
+  }
+
+  @Test
+  void anOutageStopsNothingIfTheArchivedMessagesAreAlsoInBlocks() {
+    centre.topic("prices", 2, Map.of("cleanup.policy", "COMPACTION"));
+    centre.send(Requests.to("prices").property("KEYS", "a").body("copied"));
+    copyDown();
+    centre.scheduler.advance(Duration.ofMinutes(15));
+    centre.topic("prices", 2);
+    archive.archivedBelow.put("prices", 1L);
+    archive.outage = true;
+
+    centre.send("prices", "local");
+    copyDown();
+
+    assertThat(shop.bodies("prices")).containsExactly("copied", "local");
   }
 
   private void stopAtAnArchivedMessage() {

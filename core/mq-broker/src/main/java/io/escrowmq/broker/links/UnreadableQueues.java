@@ -14,7 +14,7 @@ final class UnreadableQueues {
   static void requireOnlyQueueFailed(
       LinkDependencies dependencies, QueueId queue, long offset, StorageException failure) {
     if (!(failure instanceof StorageException.Corrupt)
-        && offset >= dependencies.reading().storage().archivedBelow(queue)) {
+        && offset >= dependencies.storage().archive().localStartOffset(queue)) {
       throw failure;
     }
   }
