@@ -379,9 +379,7 @@ final class BrokerComponents {
     core.coordinator().recordSpansWith(runtime.spans());
     engines.sagas().start();
     BrokerSettings settings = core.settings();
-    long scanMs = settings.timings().memberScan().toMillis();
-    periodicTaskRunner.every(scanMs, "expiring inactive clients", this::expire);
-    periodicTaskRunner.every(scanMs, "moving resent dead letters", pullService::moveResentMessages);
+periodicTaskRunner.every(settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
     periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
@@ -493,8 +491,9 @@ final class BrokerComponents {
     core.counters().flow.sample();
   }
 
-  private void expire() {
+  private void scanClients() {
     membershipService.expire();
     pullService.expire();
+pullService.moveResentMessages();
   }
 }

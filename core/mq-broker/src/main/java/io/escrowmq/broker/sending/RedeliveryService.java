@@ -90,19 +90,15 @@ public record RedeliveryService(
    * Whether a message that its consumer sends to the retry topic has no retry left. A count that
    * equals the request's own limit is final for the light client and for orderly 4.x consumers.
    * Other official consumers have already added the failed attempt to the count, but not to the
-   * delay level, and have one retry left.
+   * delay level, and have one retry left. So has a light client under the group's limit.
    */
   boolean isLastAttempt(SendRequest request) {
     int count = request.reconsumeTimes();
     OptionalInt limit = request.maxReconsumeTimes();
-    if (limit.isEmpty()) {
-      return count > groups.maxRetries(TopicNames.groupOf(request.topic()));
-    }
-    boolean countsFailedAttempt =
-        request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
-            && MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL)
-                .equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1)));
-    return (countsFailedAttempt ? count - 1 : count) >= limit.getAsInt();
+Optional<String> level = MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL);
+boolean countsFailedAttempt = request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
+ ? level.equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1))) : level.isPresent() && limit.isEmpty();
+return (countsFailedAttempt ? count - 1 : count) >= limit.orElseGet(() -> groups.maxRetries(TopicNames.groupOf(request.topic())));
   }
 
   /**
