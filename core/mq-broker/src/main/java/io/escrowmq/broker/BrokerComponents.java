@@ -379,7 +379,8 @@ final class BrokerComponents {
     core.coordinator().recordSpansWith(runtime.spans());
     engines.sagas().start();
     BrokerSettings settings = core.settings();
-periodicTaskRunner.every(settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
+    periodicTaskRunner.every(
+        settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
     periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
@@ -494,6 +495,6 @@ periodicTaskRunner.every(settings.timings().memberScan().toMillis(), "scanning t
   private void scanClients() {
     membershipService.expire();
     pullService.expire();
-pullService.moveResentMessages();
+    pullService.moveResentMessages();
   }
 }

@@ -95,10 +95,14 @@ public record RedeliveryService(
   boolean isLastAttempt(SendRequest request) {
     int count = request.reconsumeTimes();
     OptionalInt limit = request.maxReconsumeTimes();
-Optional<String> level = MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL);
-boolean countsFailedAttempt = request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
- ? level.equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1))) : level.isPresent() && limit.isEmpty();
-return (countsFailedAttempt ? count - 1 : count) >= limit.orElseGet(() -> groups.maxRetries(TopicNames.groupOf(request.topic())));
+    Optional<String> level =
+        MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL);
+    boolean countsFailedAttempt =
+        request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
+            ? level.equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1)))
+            : level.isPresent() && limit.isEmpty();
+    return (countsFailedAttempt ? count - 1 : count)
+        >= limit.orElseGet(() -> groups.maxRetries(TopicNames.groupOf(request.topic())));
   }
 
   /**

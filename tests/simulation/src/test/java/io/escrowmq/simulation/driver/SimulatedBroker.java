@@ -2,6 +2,7 @@ package io.escrowmq.simulation.driver;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.simulation.model.BrokerModel;
+import io.escrowmq.simulation.model.CleanupRules;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.StoredMessage;
 import io.escrowmq.simulation.nodes.Engine;
@@ -91,15 +92,29 @@ public final class SimulatedBroker {
   public void restore(Engine engine) {
     Backup from = backup.orElseThrow();
     backup = Optional.empty();
+    BrokerModel replaced = model;
     model = from.model().copy();
     model.groups().forEach(group -> stopConsumer(group.spec()));
     node.restore(from.store(), engine);
-    deployment.link().onRestore(this);
+    deployment.link().onRestore(this, replaced);
   }
 
   /** Whether an outage of the bucket can prevent a read of the message. */
   public boolean mayBeUnreachable(StoredMessage message) {
-    return !node.isBucketReachable() && message.hasAge(Engine.RETENTION, nowMs());
+    return !node.isBucketReachable() && mayBeOnlyInArchive(message);
+  }
+
+  /**
+   * The messages of a formerly compacted topic lose their local copies as soon as they are
+   * uploaded.
+   */
+  public boolean mayBeOnlyInArchive(StoredMessage message) {
+    return node.spec().archive()
+        && message.hasAge(
+            model.topic(message.sent().topic()).wasCompacted(message)
+                ? CleanupRules.COMPACTION_LAG
+                : Engine.RETENTION,
+            nowMs());
   }
 
   /** Runs a read, and returns empty if the read fails with a retriable error during an outage. */

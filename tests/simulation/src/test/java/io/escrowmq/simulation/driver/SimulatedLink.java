@@ -15,7 +15,6 @@ import io.escrowmq.simulation.model.LinkModel;
 import io.escrowmq.simulation.model.Restriction;
 import io.escrowmq.simulation.model.StoredMessage;
 import io.escrowmq.simulation.model.TopicModel;
-import io.escrowmq.simulation.nodes.Engine;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -87,7 +86,13 @@ public final class SimulatedLink {
     return !linkedAtRestore.isEmpty();
   }
 
-  void onRestore(SimulatedBroker broker) {
+  void onRestore(SimulatedBroker broker, BrokerModel replaced) {
+    // A restore brings back messages that were deleted when the link passed their offsets.
+    waive(
+        broker,
+        it ->
+            !replaced.topic(it.sent().topic()).stored().contains(it)
+                && it.offset() < positionIn(broker, it.queueId()));
     Set<QueueId> linked = broker.model().linkedQueues();
     linkedAtRestore.computeIfAbsent(broker.name(), _ -> new HashSet<>(linked)).retainAll(linked);
     connectedSources.clear();
@@ -111,9 +116,7 @@ public final class SimulatedLink {
     }
     if (connectedSources.add(source.name())) {
       // A new link starts at the oldest local message.
-      waive(
-          source,
-          it -> source.node().spec().archive() && it.hasAge(Engine.RETENTION, source.nowMs()));
+      waive(source, source::mayBeOnlyInArchive);
     }
     recordQueues(source);
     int copied = 0;
@@ -273,6 +276,7 @@ public final class SimulatedLink {
     return brokersOf(peerOf(source)).stream().filter(it -> isCompacted(it, topic)).count() > 1
         || uncopied(source).stream()
             .anyMatch(it -> it.queueId().equals(message.queueId()) && source.mayBeUnreachable(it))
+        || followsUnreachableMessage(source, message)
         || brokersOf(peerOf(source)).stream()
             .anyMatch(it -> refuses(it, topic) || cannotCompareAfterRestore(it, message));
   }
@@ -283,24 +287,37 @@ public final class SimulatedLink {
   private boolean isUnverifiable(SimulatedBroker source, StoredMessage message) {
     return absentAfterRestart.contains(new SourceQueue(source.name(), message.queueId()))
         && ((source.model().topic(message.sent().topic()).hasDeletedMessages()
-                && isUnacknowledged(source, message.queueId()))
+                && acknowledgedIn(source, message.queueId())
+                    < positionIn(source, message.queueId()))
             || !source.node().isBucketReachable())
         && problemsOf(source).stream().anyMatch(it -> it.kind() == ProblemKind.STOPPED);
   }
 
-  private boolean isUnacknowledged(SimulatedBroker source, QueueId queue) {
-    long acknowledged =
-        source
-            .operator()
-            .groups()
-            .progress()
-            .of(LinkServices.GROUP_PREFIX + peerOf(source))
-            .getOrDefault(queue, 0L);
+  /** The source must also read the other site's messages, in order to leave them out. */
+  private boolean followsUnreachableMessage(SimulatedBroker source, StoredMessage message) {
+    return source.model().topic(message.sent().topic()).stored().stream()
+        .filter(it -> it.precedes(message) && source.mayBeUnreachable(it))
+        .anyMatch(it -> it.offset() >= positionIn(source, it.queueId()));
+  }
+
+  private long acknowledgedIn(SimulatedBroker source, QueueId queue) {
+    return source
+        .operator()
+        .groups()
+        .progress()
+        .of(LinkServices.GROUP_PREFIX + peerOf(source))
+        .getOrDefault(queue, 0L);
+  }
+
+  private long positionIn(SimulatedBroker source, QueueId queue) {
+
     return brokersOf(peerOf(source)).stream()
         .flatMap(it -> it.operator().services().links().admin().list().stream())
         .flatMap(it -> it.queues().stream())
         .filter(it -> it.sourceBroker().equals(source.name()) && it.source().equals(queue))
-        .anyMatch(it -> it.position() > acknowledged);
+        .mapToLong(LinkStatus.QueueStatus::position)
+        .max()
+        .orElse(0);
   }
 
   private static boolean refuses(SimulatedBroker receiver, String topic) {

@@ -26,6 +26,7 @@ public final class TopicModel {
   private final Set<Integer> replayed = new HashSet<>();
   private final Map<String, StoredMessage> newestByKey = new HashMap<>();
   private final Set<String> splitKeys = new HashSet<>();
+  private final Set<StoredMessage> formerlyCompacted = new HashSet<>();
   private List<StoredMessage> lastReading = List.of();
   private TopicSettings settings;
   private Duration defaultRetention;
@@ -55,6 +56,7 @@ public final class TopicModel {
     copy.replayed.addAll(replayed);
     copy.compactedOverCopies = compactedOverCopies;
     copy.lastReading = lastReading;
+    copy.formerlyCompacted.addAll(formerlyCompacted);
     copy.layout = layout;
     copy.hasGaps = hasGaps;
     copy.hasDeletedMessages = hasDeletedMessages;
@@ -98,6 +100,11 @@ public final class TopicModel {
         && (!stored.contains(message) || stored.stream().anyMatch(it -> it.supersedes(message)));
   }
 
+  /** Whether the topic's compaction was turned off after the message was stored. */
+  public boolean wasCompacted(StoredMessage message) {
+    return formerlyCompacted.contains(message);
+  }
+
   public boolean hasEverStored(int id) {
     return everStored.contains(id);
   }
@@ -123,6 +130,9 @@ public final class TopicModel {
     if (changed.writeQueues() != settings.writeQueues()
         || changed.cleanup().compacted() != settings.cleanup().compacted()) {
       layout++;
+    }
+    if (settings.cleanup().compacted() && !changed.cleanup().compacted()) {
+      formerlyCompacted.addAll(stored);
     }
     settings = changed;
   }

@@ -79,12 +79,7 @@ final class StorageSteps {
       long reported = archive.drop(topic);
       TopicModel model = broker.model().topic(topic);
       model.setDefaultRetention(Engine.RETENTION);
-      int lost =
-          broker
-              .inspector()
-              .inspect(model, it -> it.hasAge(Engine.RETENTION, broker.nowMs()))
-              .expired()
-              .size();
+      int lost = broker.inspector().inspect(model, broker::mayBeOnlyInArchive).expired().size();
       Invariant.NO_LOSS.require(
           reported >= lost, "a drop reported %s of %s deleted messages", reported, lost);
       return true;
