@@ -3,13 +3,12 @@ package io.escrowmq.sql;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.operator.StateChangeReport;
+import io.escrowmq.sql.operator.TableSink;
 import io.escrowmq.sql.operator.TranslationContext;
-import io.escrowmq.sql.row.JavaValues;
-import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.script.ScriptDefects.Defect;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
-import io.escrowmq.sql.table.BodyCodec;
+import io.escrowmq.sql.table.OutputReader;
 import io.escrowmq.streams.OnPoison;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.calcite.rel.type.RelDataTypeField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +29,8 @@ public final class CompiledScript {
 
   private final Topology topology;
   private final TranslationContext translation;
-  private final Map<String, BodyCodec> codecs = new HashMap<>();
+  private final Map<String, OutputReader> readers = new HashMap<>();
+  private final List<TableDefinition> deliveredTopics = new ArrayList<>();
   private final List<SqlOutput> outputs;
   private final List<String> warnings;
   private final List<Defect> defects;
@@ -40,6 +39,7 @@ public final class CompiledScript {
       Topology topology,
       TranslationContext translation,
       Map<String, TableDefinition> tables,
+      List<TableSink> sinks,
       List<SqlOutput> outputs,
       List<String> warnings,
       List<Defect> defects) {
@@ -48,7 +48,13 @@ public final class CompiledScript {
     this.outputs = outputs;
     this.warnings = warnings;
     this.defects = defects;
-    tables.forEach((name, table) -> codecs.put(name, new BodyCodec(table, translation.settings())));
+    for (SqlOutput output : outputs) {
+      TableDefinition table = requireNonNull(tables.get(output.table()));
+      readers.put(output.table(), TableSink.reader(translation, table, sinks));
+      if (!output.written()) {
+        deliveredTopics.add(table);
+      }
+    }
   }
 
   /**
@@ -177,7 +183,7 @@ public final class CompiledScript {
 
   /** Returns warnings about recent input messages, such as a column that none of them has. */
   public List<String> sampleWarnings(List<SqlMessage> recent) {
-    return new SampleChecker(translation, recent).warnings();
+    return new SampleChecker(translation, recent).warnings(deliveredTopics);
   }
 
   /**
@@ -187,22 +193,15 @@ public final class CompiledScript {
    * @throws IllegalArgumentException if the body does not fit the table
    */
   public List<@Nullable Object> values(String table, byte[] body) {
-    SqlOutput output =
-        outputs.stream()
-            .filter(it -> it.table().equals(table))
-            .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("the script has no output " + table));
-    BodyCodec codec = requireNonNull(codecs.get(table));
-    Row row = codec.read(body);
-    List<@Nullable Object> values = new ArrayList<>();
-    for (RelDataTypeField field : codec.rowType().getFieldList()) {
-      Object value = row.get(field.getIndex());
-      if (value == null && !output.columns().get(field.getIndex()).nullable()) {
-        throw new IllegalArgumentException(
-            "column " + field.getName() + " is missing or null, but requires a value");
-      }
-      values.add(JavaValues.toJava(value, field.getType()));
-    }
-    return values;
+    return reader(table).values(body);
+  }
+
+  /**
+   * Returns the reader of an output. Only for EscrowMQ's worker, because the reader is not part of
+   * the API.
+   */
+  public OutputReader reader(String table) {
+    return Optional.ofNullable(readers.get(table))
+        .orElseThrow(() -> new IllegalArgumentException("the script has no output " + table));
   }
 }

@@ -8,6 +8,7 @@ import io.escrowmq.sql.table.JsonShape;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
 
 /**
  * Checks a script against a sample of recent input messages, and warns about likely mistakes: a
@@ -23,7 +24,12 @@ final class SampleChecker {
     this.sample = sample;
   }
 
-  List<String> warnings() {
+  /**
+   * Checks the inputs of the queries, and the given tables whose topics are delivered without a
+   * query.
+   */
+  List<String> warnings(List<TableDefinition> delivered) {
+    delivered.forEach(this::checkColumns);
     for (TableDefinition table : translation.sources().tables()) {
       checkColumns(table);
       if (!translation.sources().isLookedUp(table)
@@ -32,7 +38,7 @@ final class SampleChecker {
         checkOrder(table);
       }
     }
-    return warnings;
+    return warnings.stream().distinct().toList();
   }
 
   private List<SqlMessage> messagesOf(TableDefinition table) {
@@ -45,19 +51,41 @@ final class SampleChecker {
   private void checkColumns(TableDefinition table) {
     JsonShape shape =
         JsonShape.ofObjects(messagesOf(table).stream().map(SqlMessage::body).toList());
-    if (table.isRaw() || shape.count() == 0 || shape.isTruncated()) {
-      return;
-    }
-    for (ColumnDefinition column : table.columns()) {
-      if (column.isInBody() && !shape.members().containsKey(column.name())) {
-        warnings.add(
-            "line %s: no recent message of %s has the member %s; the messages have %s"
-                .formatted(
-                    column.position().line(),
-                    table.topic(),
-                    column.name(),
-                    String.join(", ", shape.members().keySet())));
+    if (!table.isRaw()) {
+      for (ColumnDefinition column : table.columns()) {
+        if (column.isInBody()) {
+          checkMember(table, column.position().line(), shape, "", column.name(), column.type());
+        }
       }
+      shape
+          .caseMismatches(table.rowType(ColumnDefinition::isInBody))
+          .forEach(it ->
+              warnings.add(
+                  "line %s: in recent messages of %s, %s"
+                      .formatted(table.position().line(), table.topic(), it)));
+    }
+  }
+
+  private void checkMember(
+      TableDefinition table,
+      int line,
+      JsonShape parent,
+      String prefix,
+      String name,
+      RelDataType type) {
+    JsonShape member = parent.members().get(name);
+    if (member == null && parent.count() > 0 && !parent.isTruncated()) {
+      warnings.add(
+          "line %s: no recent message of %s has the member %s; the messages have %s"
+              .formatted(
+                  line,
+                  table.topic(),
+                  prefix + name,
+                  prefix + String.join(", " + prefix, parent.members().keySet())));
+    } else if (member != null && type.isStruct() && !member.members().isEmpty()) {
+      type.getFieldList()
+          .forEach(it ->
+              checkMember(table, line, member, prefix + name + ".", it.getName(), it.getType()));
     }
   }
 

@@ -41,6 +41,7 @@ final class ScriptCompiler {
   private final TranslationContext context;
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
   private final Map<String, SqlOutput> outputs = new LinkedHashMap<>();
+  private final List<TableSink> sinks = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final ScriptDefects defects;
 
@@ -129,6 +130,7 @@ final class ScriptCompiler {
         topology,
         context,
         tables,
+        sinks,
         List.copyOf(outputs.values()),
         List.copyOf(warnings),
         defects.list());
@@ -220,6 +222,7 @@ final class ScriptCompiler {
       sink.write();
     }
     context.state().report().addQuery(table, query.root());
+    sinks.add(sink);
     outputs.merge(
         table.name(),
         output(table, true, sink.isUpdating()),

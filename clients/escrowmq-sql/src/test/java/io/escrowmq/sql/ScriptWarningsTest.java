@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,5 +94,33 @@ class ScriptWarningsTest {
         .singleElement()
         .asString()
         .contains("order is undefined");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"WITH ('deliver-to' = 'd')", "; INSERT INTO o SELECT amount FROM p"})
+  void warnsOfMembersInAnotherCase(String use) {
+    List<SqlMessage> sample =
+        Stream.of("{\"amount\":1}", "{\"Amount\":1,\"payer\":{\"IBAN\":\"x\"}}")
+            .map(it ->
+                new SqlMessage(
+                    "p",
+                    "",
+                    "",
+                    "",
+                    List.of(),
+                    Map.of(),
+                    Instant.EPOCH,
+                    Instant.EPOCH,
+                    it.getBytes(UTF_8)))
+            .toList();
+    assertThat(
+            String.join(
+                "\n",
+                compile("CREATE TABLE p (amount INT, payer ROW<iban STRING, bic STRING>) " + use)
+                    .sampleWarnings(sample)))
+        .contains(
+            "Amount does not fill amount",
+            "payer.IBAN does not fill payer.iban",
+            "has the member payer.bic");
   }
 }

@@ -7,8 +7,14 @@ import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.RetryPolicy;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +45,37 @@ final class OrderedPopTest {
 
   private PopFixture member(String attemptId) {
     return new PopFixture(fixture, "g", "t").ordered(attemptId);
+  }
+
+  @Test
+  void anSqlJobStopsAtDeletedMessagesUntilItsOffsetIsReset() {
+    QueueId queue = new QueueId("t", 0);
+    fixture
+        .broker
+        .operations()
+        .groups()
+        .createOrUpdate(
+            new GroupConfig(
+                "g",
+                true,
+                false,
+                false,
+                true,
+                1,
+                16,
+                Map.of(),
+                Map.of(StoredJob.GROUP_SETTING, "job"),
+                RetryPolicy.LEVELS));
+    send("a", "b", "c");
+    assertThat(bodies(member("1").pop(1, 1_000))).containsExactly("a");
+    BrokerFixture.get(fixture.storage.write(WriteBatch.of(new Mutation.Trim(queue, 1))));
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(member("2").pop(9, MINUTE)).isEmpty();
+    fixture.restart();
+    assertThat(member("3").pop(9, MINUTE)).isEmpty();
+    assertThat(member("").committed()).isZero();
+    fixture.broker.operations().groups().progress().move("g", Map.of(queue, 1L));
+    assertThat(bodies(member("4").pop(9, MINUTE))).containsExactly("b", "c");
   }
 
   @Test

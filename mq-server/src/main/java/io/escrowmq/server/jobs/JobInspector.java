@@ -1,5 +1,6 @@
 package io.escrowmq.server.jobs;
 
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.job.protocol.WorkerReport.DeliveryReport;
 import io.escrowmq.job.protocol.WorkerReport.JobReport;
 import io.escrowmq.server.jobs.JobStatus.DeliveryStatus;
@@ -10,11 +11,15 @@ import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +171,13 @@ record JobInspector(
             .stream()
             .mapToLong(GroupProgress.Place::behind)
             .sum();
+    Optional<String> loss = loss(delivery);
     String error =
-        destinations.refusal(job.owner(), delivery).orElse(showError.apply(report.error()));
-    boolean outage = !report.error().isEmpty() && !report.blocked();
+        destinations
+            .refusal(job.owner(), delivery)
+            .or(() -> loss)
+            .orElse(showError.apply(report.error()));
+    boolean outage = !report.error().isEmpty() && !report.blocked() && loss.isEmpty();
     return new DeliveryStatus(
         delivery.table(),
         delivery.topic(),
@@ -178,5 +187,39 @@ record JobInspector(
         error.isEmpty() ? null : error,
         outage ? Instant.ofEpochMilli(report.errorSinceMs()) : null,
         report.lastRejection().isEmpty() ? null : showError.apply(report.lastRejection()));
+  }
+
+  /**
+   * Describes the undelivered messages that retention has deleted. The broker stops a delivery at
+   * such a gap.
+   */
+  private Optional<String> loss(JobDelivery delivery) {
+    String group = delivery.group(job.name());
+    Map<QueueId, Long> offsets = broker.operations().groups().progress().of(group);
+    Map<Integer, Long> lost = new TreeMap<>();
+    for (QueueId queue : new TopicQueues(broker, delivery.topic()).list()) {
+      lost.put(
+          queue.queue(),
+          broker.offsets().bounds(queue).min() - offsets.getOrDefault(queue, Long.MAX_VALUE));
+    }
+    lost.values().removeIf(it -> it <= 0);
+    if (lost.isEmpty()
+        || broker
+            .topics()
+            .configured(delivery.topic())
+            .filter(TopicAttributes::isCompacted)
+            .isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        OwnCommand.in(
+            "retention has deleted %s undelivered messages in the queues %s of %s. To continue without these messages, reset each of the queues: './mq group reset %s %s --earliest --queue %s'"
+                .formatted(
+                    lost.values().stream().mapToLong(it -> it).sum(),
+                    lost.keySet(),
+                    broker.identity().name(),
+                    group,
+                    delivery.topic(),
+                    Collections.min(lost.keySet()))));
   }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.jobs.JobSupervisor;
@@ -21,6 +23,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +53,25 @@ final class SqlJobsIT {
   private static HttpServer function;
   private static volatile int score = 7;
   private static SqlTestServer server;
+  private static DevPostgres postgres;
+  private static Connection books;
 
   @BeforeAll
   static void start() throws Exception {
     function = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     function.createContext("/", SqlJobsIT::score);
     function.start();
+    postgres = DevPostgres.start();
+    String url = postgres.url("books");
+    books = DriverManager.getConnection(url);
+    execute(Inbox.ddl("PostgreSQL"));
     Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
     Path destinations =
         Files.writeString(
             folder.resolve("destinations"),
-            "scorer.users=admin\nscorer.http.secret-file=secret\nscorer.http.url=http://127.0.0.1:"
+            "books.users=admin\nbooks.sql.tables=LEDGER,TOTALS,CONVERTED,balances\nbooks.sql.url="
+                + url
+                + "\nscorer.users=admin\nscorer.http.secret-file=secret\nscorer.http.url=http://127.0.0.1:"
                 + function.getAddress().getPort());
     server =
         SqlTestServer.start(
@@ -83,9 +98,11 @@ final class SqlJobsIT {
   }
 
   @AfterAll
-  static void stop() {
+  static void stop() throws SQLException {
     server.close();
     function.stop(0);
+    books.close();
+    postgres.close();
     assertThat(SqlTestServer.childProcesses()).isEmpty();
   }
 
@@ -409,6 +426,71 @@ final class SqlJobsIT {
     assertThat(server.mq(ADMIN, "sql apply insurer --reset -e", script))
         .contains("nothing was changed", "delivered in addition");
     server.admin("sql delete insurer --yes");
+  }
+
+  @Test
+  void aRandomChangeIsRefusedOrTheTablesEqualARecount() throws SQLException {
+    // The seed is always the same, because so few random changes could all be refused.
+    changeRandomly(1, 1, 4);
+  }
+
+  @Test
+  @Tag("campaign")
+  void manyRandomChangesAreRefusedOrTheTablesEqualARecount() throws SQLException {
+    changeRandomly(Long.getLong("escrowmq.seed", 1), 4, 25);
+  }
+
+  private static void changeRandomly(long seed, int jobs, int changes) throws SQLException {
+    System.out.println("seed " + seed);
+    int accepted = 0;
+    try (EscrowClient client = server.connect()) {
+      for (int i = 0; i < jobs; i++) {
+        accepted += new RandomJobChanges(server, client, books, seed + jobs + i).run(changes);
+      }
+    }
+    assertThat(accepted).as("accepted changes").isGreaterThan(jobs * changes * 2 / 5);
+  }
+
+  @Test
+  void aDeadLetterHasItsCauseAndCannotUndoANewerValue() throws Exception {
+    execute(
+        "create table balances (account text primary key, n int constraint covered check (n > 0))");
+    server.send(
+        "balances",
+        "{'account':'a','n':-1}",
+        "{'account':'a','n':2}",
+        "{'account':'b','n':3}",
+        "{'account':'b','n':-4}");
+    server.admin(
+        "sql apply bank -e",
+        "SET 'on-error' = 'dead-letter'; CREATE TABLE balances (account STRING, n INT, PRIMARY KEY (account) NOT ENFORCED) WITH ('deliver-to' = 'books');");
+    SqlTestServer.eventually(() -> assertThat(server.bodies("%DLQ%bank-balances")).hasSize(2));
+    assertThat(
+            server
+                .server()
+                .node()
+                .broker()
+                .offsets()
+                .look(new QueueId("%DLQ%bank-balances", 0), 0, 1)
+                .getFirst()
+                .propertiesText())
+        .contains("EMQ_EXCEPTION_MESSAGE", "covered", "EMQ_ORIGINAL_PLACE");
+    execute("alter table balances drop constraint covered");
+    server.admin("dead-letter resend bank-balances --all --yes");
+    SqlTestServer.eventually(() -> {
+      try (Statement statement = books.createStatement();
+          ResultSet rows =
+              statement.executeQuery(
+                  "select string_agg(account || n, ' ' order by account) from balances")) {
+        assertThat(rows.next() ? rows.getString(1) : "").isEqualTo("a2 b-4");
+      }
+    });
+  }
+
+  private static void execute(String sql) throws SQLException {
+    try (Statement statement = books.createStatement()) {
+      statement.execute(sql);
+    }
   }
 
   @Test

@@ -13,12 +13,15 @@ import io.escrowmq.sql.script.ColumnDefinition;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.sql.table.MessageWriter;
+import io.escrowmq.sql.table.OutputReader;
 import io.escrowmq.sql.table.RequiredColumns;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Stream;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.util.ImmutableBitSet;
 
@@ -69,6 +72,34 @@ public final class TableSink {
 
   public boolean isUpdating() {
     return result.updateKey() != null;
+  }
+
+  /**
+   * Returns, by the name of each column that the INSERT fills, the expression that computes the
+   * column.
+   */
+  private Map<String, String> origins() {
+    return IntStream.range(0, targets.size())
+        .boxed()
+        .collect(
+            Collectors.toMap(
+                it -> table.columnNames().get(targets.get(it)),
+                it -> result.columns().get(it).origin()));
+  }
+
+  /** Returns the reader of an output, with the {@link #origins} of all its INSERT statements. */
+  public static OutputReader reader(
+      TranslationContext context, TableDefinition table, List<TableSink> sinks) {
+    Map<String, String> origins =
+        sinks.stream()
+            .filter(it -> it.table.name().equals(table.name()))
+            .flatMap(it -> it.origins().entrySet().stream())
+            .distinct()
+            .sorted(Map.Entry.comparingByValue())
+            .collect(
+                Collectors.toMap(
+                    Map.Entry::getKey, Map.Entry::getValue, (one, other) -> one + "; " + other));
+    return new OutputReader(table, origins, context.settings(), context.expressions());
   }
 
   private Expression value(int index) {

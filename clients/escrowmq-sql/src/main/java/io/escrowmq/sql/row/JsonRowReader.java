@@ -84,7 +84,7 @@ public final class JsonRowReader {
           in -> isLong(in) ? SqlValues.integer(in.getLongValue(), type) : scalar(in, type);
       case TIMESTAMP ->
           in ->
-              scalars.epochUnitMs() == 1 && isLong(in)
+              scalars.epochUnitMs() == 1 && type.getPrecision() >= 3 && isLong(in)
                   ? Timestamps.checked(in.getLongValue())
                   : scalar(in, type);
       default -> in -> scalar(in, type);

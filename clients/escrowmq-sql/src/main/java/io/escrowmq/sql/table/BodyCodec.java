@@ -15,14 +15,14 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 
 /** Reads and writes the body columns of a table, in the format {@code json} or {@code raw}. */
-public final class BodyCodec {
+final class BodyCodec {
   private final boolean isRaw;
   private final RelDataType rowType;
   private final ScalarText scalars;
   private final JsonRowReader reader;
   private final JsonValueWriter writer;
 
-  public BodyCodec(TableDefinition table, ScriptSettings settings) {
+  BodyCodec(TableDefinition table, ScriptSettings settings) {
     this.isRaw = table.isRaw();
     this.rowType = table.rowType(ColumnDefinition::isInBody);
     this.scalars = table.scalarText(settings.zone());
@@ -30,12 +30,8 @@ public final class BodyCodec {
     this.writer = new JsonValueWriter(rowType, scalars);
   }
 
-  public RelDataType rowType() {
-    return rowType;
-  }
-
   /** Throws {@link IllegalArgumentException} if the body does not fit the columns. */
-  public Row read(byte[] body) {
+  Row read(byte[] body) {
     if (rowType.getFieldCount() == 0 || (isRaw && body.length == 0)) {
       return Row.nulls(rowType.getFieldCount());
     } else if (!isRaw) {

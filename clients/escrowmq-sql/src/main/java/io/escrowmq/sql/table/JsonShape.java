@@ -9,12 +9,16 @@ import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.QueryParser;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -27,6 +31,7 @@ import tools.jackson.core.JsonToken;
 public final class JsonShape {
   private static final int MAX_DEPTH = 8;
   private static final int MAX_MEMBERS = 200;
+  private static final Pattern USABLE_NAME = Pattern.compile("[^\\p{C}]{1,128}");
 
   private final int depth;
   private final Set<ValueKind> kinds = EnumSet.noneOf(ValueKind.class);
@@ -108,6 +113,44 @@ public final class JsonShape {
     return disorderMs;
   }
 
+  /**
+   * Describes the members, at any depth, whose names differ from a field of the type only in letter
+   * case, if that field lacks a value in some objects.
+   */
+  public List<String> caseMismatches(RelDataType type) {
+    List<String> found = new ArrayList<>();
+    findCaseMismatches(type, "", found);
+    return found.stream().distinct().toList();
+  }
+
+  private void findCaseMismatches(RelDataType type, String prefix, List<String> found) {
+    if (type.getComponentType() != null && elements != null) {
+      elements.findCaseMismatches(type.getComponentType(), prefix, found);
+    } else if (type.getValueType() != null) {
+      members
+          .values()
+          .forEach(it -> it.findCaseMismatches(requireNonNull(type.getValueType()), prefix, found));
+    } else if (type.isStruct()) {
+      type.getFieldList().forEach(it -> checkField(it, type.getFieldNames(), prefix, found));
+    }
+  }
+
+  private void checkField(
+      RelDataTypeField field, List<String> declared, String prefix, List<String> found) {
+    JsonShape exact = members.get(field.getName());
+    if (exact != null) {
+      exact.findCaseMismatches(field.getType(), prefix + field.getName() + ".", found);
+    }
+    if (exact == null || exact.count < count) {
+      members.keySet().stream()
+          .filter(it -> it.equalsIgnoreCase(field.getName()) && !declared.contains(it))
+          .forEach(it ->
+              found.add(
+                  "the member %s does not fill %s, because names are case-sensitive; declare the name as the producer writes it"
+                      .formatted(prefix + it, prefix + field.getName())));
+    }
+  }
+
   private void add(JsonParser in) {
     count += in.currentToken() == JsonToken.VALUE_NULL ? 0 : 1;
     if (depth == MAX_DEPTH) {
@@ -136,7 +179,7 @@ public final class JsonShape {
     for (String name = in.nextName(); name != null; name = in.nextName()) {
       in.nextToken();
       if (members.containsKey(name)
-          || (members.size() < MAX_MEMBERS && name.matches("[^\\p{C}]{1,128}"))) {
+          || (members.size() < MAX_MEMBERS && USABLE_NAME.matcher(name).matches())) {
         members.computeIfAbsent(name, it -> new JsonShape(depth + 1)).add(in);
       } else {
         truncated = true;

@@ -154,7 +154,7 @@ public final class MessageReader {
       throw mismatch(
           "the message has no ordering key; the producer must send the PRIMARY KEY as the ordering key");
     }
-    if (message.value() == null || Boolean.parseBoolean(message.properties().get("TOMBSTONE"))) {
+    if (isDeletion(message.value(), message.properties())) {
       return Row.of(key, null);
     }
     Row row = read(input);
@@ -167,6 +167,11 @@ public final class MessageReader {
               + SqlValues.quote(expected));
     }
     return Row.of(key, row);
+  }
+
+  /** Returns whether a message of a table with a PRIMARY KEY deletes its key. */
+  public static boolean isDeletion(byte @Nullable [] body, Map<String, String> properties) {
+    return body == null || body.length == 0 || Boolean.parseBoolean(properties.get("TOMBSTONE"));
   }
 
   private RowException mismatch(String cause) {

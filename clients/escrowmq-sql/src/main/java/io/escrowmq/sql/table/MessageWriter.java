@@ -21,6 +21,7 @@ public final class MessageWriter {
   private final List<Integer> metadataColumns;
   private final BodyCodec body;
   private final RequiredColumns required;
+  private final Map<String, String> properties;
 
   public MessageWriter(TableDefinition table, List<Integer> orderingKey, ScriptSettings settings) {
     this.table = table;
@@ -29,10 +30,16 @@ public final class MessageWriter {
     this.metadataColumns = table.indexesOf(it -> it.isWritable() && !it.isInBody());
     this.body = new BodyCodec(table, settings);
     this.required = new RequiredColumns(table, ColumnDefinition::isWritable);
+    this.properties =
+        table.isDelivered()
+            ? Map.of(
+                BodyDeclaration.ID_PROPERTY,
+                BodyDeclaration.id(BodyDeclaration.script(table, null)))
+            : Map.of();
   }
 
   public boolean hasMetadata() {
-    return !orderingKey.isEmpty() || !metadataColumns.isEmpty();
+    return !orderingKey.isEmpty() || !metadataColumns.isEmpty() || !properties.isEmpty();
   }
 
   public byte[] body(Row row) {
@@ -50,7 +57,7 @@ public final class MessageWriter {
               OrderingKeys.of(table, orderingKey, row.select(orderingKey)),
               "",
               List.of(),
-              Map.of(),
+              properties,
               body(row));
       if (message.orderingKey().isEmpty() && !table.primaryKey().isEmpty()) {
         throw new IllegalArgumentException(

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +101,13 @@ final class JobInstance {
             .flatMap(it -> it.lastError().filter(text -> !it.warning().equals(Optional.of(text))))
             .orElse(startError);
     return new WorkerReport.JobReport(
-        job.version(), started && stopping.getCount() > 0, error, reports, List.copyOf(defects));
+        job.version(),
+        started && stopping.getCount() > 0,
+        error,
+        reports,
+        Stream.concat(
+                defects.stream(), deliveries.values().stream().flatMap(it -> it.defects().stream()))
+            .toList());
   }
 
   private void retryUntilStopped() {

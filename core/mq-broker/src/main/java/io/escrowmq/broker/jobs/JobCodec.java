@@ -47,24 +47,33 @@ final class JobCodec {
             .bool(job.control().stopped())
             .bool(job.control().paused())
             .text(job.control().failure())
+            .texts(plan.deliveries().stream().map(JobDelivery::declarations).toList())
             .toArray());
   }
 
   static StoredJob decode(String name, Bytes value) {
     ByteReader in = ByteReader.ofRow("job " + name, value.toArray());
     int format = in.rowVersion(VERSION);
-    return new StoredJob(
-        name,
-        in.int64(),
-        in.text(),
-        in.text(),
-        in.int64(),
-        in.text(),
-        in.int64(),
-        plan(in, format),
-        in.texts(),
-        in.texts(),
-        new JobControl(in.bool(), in.bool(), in.text()));
+    StoredJob job =
+        new StoredJob(
+            name,
+            in.int64(),
+            in.text(),
+            in.text(),
+            in.int64(),
+            in.text(),
+            in.int64(),
+            plan(in, format),
+            in.texts(),
+            in.texts(),
+            new JobControl(in.bool(), in.bool(), in.text()));
+    if (!in.hasMore()) {
+      return job;
+    }
+    int count = job.plan().deliveries().size();
+    int _ = in.between(count, count);
+    return job.withDeliveries(
+        job.plan().deliveries().stream().map(it -> it.withDeclarations(in.text())).toList());
   }
 
   private static JobPlan plan(ByteReader in, int format) {

@@ -42,6 +42,19 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
 
   /** Plans the redeliveries first, then new messages. The plan must be closed if it is not used. */
   PopPlan plan(PopQueueState state, QueuePopRequest request, long nowMs) {
+    PopPlan plan = read(state, request, nowMs);
+    // The bounds are checked last, because retention may run during the read.
+    if (!readContext.stopsAtDeletedMessages(group, queue.topic())
+        || state.committed() >= readContext.log().bounds(queue).min()) {
+      return plan;
+    }
+    plan.close();
+    PopPlan empty = new PopPlan(state.cursor());
+    empty.end = empty.cursor;
+    return empty;
+  }
+
+  private PopPlan read(PopQueueState state, QueuePopRequest request, long nowMs) {
     PopPlan plan = new PopPlan(state.cursor());
     plan.responseBytes = request.usedBytes();
     boolean completed = false;

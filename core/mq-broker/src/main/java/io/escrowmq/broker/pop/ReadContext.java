@@ -11,7 +11,9 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
@@ -67,6 +69,16 @@ public record ReadContext(
    */
   int maxRetries(String group) {
     return checks.groups().maxRetries(group);
+  }
+
+  /**
+   * Whether the group must not pass messages that were deleted unread. An SQL job waits for an
+   * operator to accept the loss.
+   */
+  boolean stopsAtDeletedMessages(String group, String topic) {
+    return checks.groups().isOfJob(group)
+        && !MessageOrigin.isRetry(topic)
+        && checks.topics().configured(topic).filter(TopicAttributes::isCompacted).isEmpty();
   }
 
   public boolean isPaused(String group) {

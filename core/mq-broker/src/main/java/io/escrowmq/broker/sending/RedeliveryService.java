@@ -18,6 +18,7 @@ import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.jobs.OriginalPlace;
 import io.escrowmq.spi.protocol.letters.AttemptHistory;
 import io.escrowmq.spi.protocol.letters.AttemptHistory.Attempt;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
@@ -137,14 +138,15 @@ public record RedeliveryService(
     String topic = TopicNames.deadLetterOf(group);
     TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(topic));
     DeathReason reason = reason(last, groups.maxRetries(group));
-    Message deadLetter = copyTo(last, topic, failure.in(asDeadLetter(withOrigin(last), reason)));
+    Message deadLetter =
+        copyTo(last, topic, failure.in(asDeadLetter(withOrigin(group, last), reason)));
     return new Mutation.Append(deadLetter.queueId(), deadLetter);
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
     int max =
         request.maxReconsumeTimes().orElseGet(() -> groups.maxRetries(request.consumerGroup()));
-    String text = withOrigin(original);
+    String text = withOrigin(request.consumerGroup(), original);
     if (original.reconsumeTimes() >= max || request.delayLevel() < 0) {
       String topic = TopicNames.deadLetterOf(request.consumerGroup());
       Message last =
@@ -238,13 +240,22 @@ public record RedeliveryService(
    * has added them. Permission checks depend on the origin, so values set by the sender of an
    * ordinary message are discarded.
    */
-  private static String withOrigin(Message original) {
+  private String withOrigin(String group, Message original) {
     String text = original.propertiesText();
     boolean again = MessageOrigin.isRetry(original.topic());
     if (!MessageOrigin.isRetryOrDeadLetter(original.topic())) {
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID);
       text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
+      if (groups.isOfJob(group)) {
+        OriginalPlace place =
+            new OriginalPlace(
+                original.storeTimeMs(),
+                original.queue(),
+                original.queueOffset(),
+                original.originalPosition());
+        text = MessageProperties.set(text, OriginalPlace.PROPERTY, place.text());
+      }
     }
     if (!again || MessageProperties.find(text, MessageProperties.RETRY_TOPIC).isEmpty()) {
       text = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, original.topic());

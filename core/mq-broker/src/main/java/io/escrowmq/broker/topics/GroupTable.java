@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
@@ -79,6 +80,12 @@ public final class GroupTable {
   public GroupConfig find(String group) {
     GroupConfig found = groups.get(group);
     return found == null ? null : resolved(found);
+  }
+
+  /** Whether the group belongs to an SQL job. */
+  public boolean isOfJob(String group) {
+    GroupConfig found = groups.get(group);
+    return found != null && found.others().containsKey(StoredJob.GROUP_SETTING);
   }
 
   /** Returns all groups in name order. */

@@ -59,9 +59,13 @@ final class JobTableTest {
 
   @Test
   void theRowHasTheDocumentedBytes() {
-    String golden = row("02", "0000000000000005");
-    assertThat(HexFormat.of().formatHex(JobCodec.encode(job("j", 2)).toArray())).isEqualTo(golden);
-    assertThat(decode(golden)).isEqualTo(job("j", 2));
+    String withoutDeclarations = row("02", "0000000000000005");
+    String golden = withoutDeclarations + "020268";
+    StoredJob job =
+        job("j", 2).withDeliveries(List.of(new JobDelivery("t", "o", "d", "", "a", 5, "h")));
+    assertThat(HexFormat.of().formatHex(JobCodec.encode(job).toArray())).isEqualTo(golden);
+    assertThat(decode(golden)).isEqualTo(job);
+    assertThat(decode(withoutDeclarations)).isEqualTo(job("j", 2));
   }
 
   @Test

@@ -20,6 +20,10 @@ public final class JsonLines {
     out.flush();
   }
 
+  public static String format(Object message) {
+    return JSON.writeValueAsString(message);
+  }
+
   public static <T> T parse(String line, Class<T> type) {
     return JSON.readValue(line, type);
   }

@@ -23,9 +23,35 @@ public sealed interface PlannerRequest {
   record Compile(long session, String job, String script, @Nullable StoredJob continued)
       implements PlannerRequest {}
 
-  /** Checks that a destination database can store the rows that a script delivers to it. */
+  /**
+   * Adds a script's declaration of a delivered table to the delivery's declarations.
+   *
+   * @param storedScript the script under which the delivery has run; null for a new delivery
+   * @param waitingSinceMs the store time of the oldest undelivered message, or {@link
+   *     Long#MAX_VALUE}
+   * @param refusesConflicts whether the request fails if the change makes undelivered results
+   *     ambiguous
+   */
+  record PlanDelivery(
+      String job,
+      String script,
+      @Nullable String storedScript,
+      JobDelivery delivery,
+      long nowMs,
+      long waitingSinceMs,
+      boolean refusesConflicts)
+      implements PlannerRequest {}
+
+  /**
+   * Checks that a destination database can store the rows of a script, and the results that have
+   * waited since a time.
+   */
   record CheckDatabase(
-      String job, String script, JobDelivery delivery, JobDestination.Jdbc database)
+      String job,
+      String script,
+      JobDelivery delivery,
+      JobDestination.Jdbc database,
+      long waitingSinceMs)
       implements PlannerRequest {}
 
   /** Lists the topics that a trial run of a script reads. */

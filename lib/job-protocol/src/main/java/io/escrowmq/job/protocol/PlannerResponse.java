@@ -31,6 +31,9 @@ public sealed interface PlannerResponse {
       JobPlan plan, List<String> unboundedState, List<String> warnings, PlannedChange change)
       implements PlannerResponse {}
 
+  /** The new declarations of a delivery. */
+  record DeliveryPlanned(String declarations) implements PlannerResponse {}
+
   /** The topics that a script reads. */
   record Inputs(List<String> topics) implements PlannerResponse {}
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -90,6 +91,8 @@ final class JobChangeService {
           List.of());
     }
     JobRevision revision = new JobRevision(broker, before, change);
+    DeliveryRevision deliveries =
+        new DeliveryRevision(revision, supervisor.destinations(), step == null);
     StoredJob job;
     JobChangeResult result;
     try (PlannerSession planner = supervisor.planner().open()) {
@@ -101,20 +104,30 @@ final class JobChangeService {
               revision.continued().orElse(null));
       PlannerResponse.Compiled compiled = planner.call(compile, PlannerResponse.Compiled.class);
       job = revision.next(name, owner(change), compiled.plan(), agreed, time.nowMs());
-      validate(revision, job, compiled.change(), planner);
-      // Warnings may quote the sample, and a masked sample would cause false warnings.
-      BodyAccess bodies = brokers.current().authority().bodies();
-      new TopicSampler(
-              List.of(request -> SamplePage.read(broker, Caller.NOBODY, request, time.nowMs())),
-              job.plan().inputs().stream().filter(it -> !bodies.restricts(List.of(it))).toList(),
-              SAMPLE_SIZE)
-          .copyTo(planner);
+      validate(revision, job, compiled.change());
+      job = deliveries.plan(job, planner);
+      // The declarations have made the job larger.
+      jobs().validate(job);
+      sampleInputs(broker, job, planner);
       result = revision.describe(job, planner.call(compile, PlannerResponse.Compiled.class));
     }
     if (result.applied() && result.changed()) {
-      store(revision, job, step != null);
+      store(revision, deliveries, job, step != null);
     }
     return result;
+  }
+
+  private void sampleInputs(BrokerServices broker, StoredJob job, PlannerSession planner) {
+    // Warnings may quote the sample, and a masked sample would cause false warnings.
+    BodyAccess bodies = brokers.current().authority().bodies();
+    new TopicSampler(
+            List.of(request -> SamplePage.read(broker, Caller.NOBODY, request, time.nowMs())),
+            job.plan().topicsRead().stream()
+                .filter(Predicate.not(job.plan().outputs()::contains))
+                .filter(it -> !bodies.restricts(List.of(it)))
+                .toList(),
+            SAMPLE_SIZE)
+        .copyTo(planner);
   }
 
   private String owner(JobChange change) {
@@ -126,8 +139,7 @@ final class JobChangeService {
     return requireNonNullElse(change.owner(), caller.current().userName());
   }
 
-  private void validate(
-      JobRevision revision, StoredJob job, PlannedChange planned, PlannerSession planner) {
+  private void validate(JobRevision revision, StoredJob job, PlannedChange planned) {
     jobs().validate(job);
     JobRequirements requirements = new JobRequirements(revision.broker(), job);
     requirements.checkPermissions(caller.current());
@@ -135,10 +147,11 @@ final class JobChangeService {
         brokers.lifecycle().require().settings().broker().topics().autoCreate());
     new JobGroups(revision.broker(), job.name(), revision.before()).checkAvailable(job);
     revision.checkCompatible(job, planned);
-    requirements.checkDestinations(supervisor.destinations(), planner);
+    requirements.checkDestinations(supervisor.destinations());
   }
 
-  private void store(JobRevision revision, StoredJob job, boolean staysPaused) {
+  private void store(
+      JobRevision revision, DeliveryRevision deliveries, StoredJob job, boolean staysPaused) {
     BrokerServices broker = revision.broker();
     JobGroups groups = new JobGroups(broker, job.name(), revision.before());
     boolean reset = revision.change().resets();
@@ -146,6 +159,16 @@ final class JobChangeService {
     if (revision.before().isPresent()) {
       jobs().control(job.name(), it -> it.withPaused(true));
       awaitStopped(broker, job.name());
+      try {
+        // The job may have written further results before it stopped.
+        deliveries.checkReplacedDeliveries(job);
+      } catch (ApiException e) {
+        jobs()
+            .control(
+                job.name(),
+                it -> it.withPaused(revision.before().orElseThrow().control().paused()));
+        throw e;
+      }
       if (reset) {
         boolean _ = broker.operations().streamAdmin().reset(job.name());
       }

@@ -1,10 +1,6 @@
 package io.escrowmq.server.rest.jobs;
 
-import io.escrowmq.job.protocol.JobDestination;
-import io.escrowmq.job.protocol.PlannerRequest;
-import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.server.jobs.DestinationRegistry;
-import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
@@ -16,7 +12,6 @@ import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.User;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.http.HttpStatus;
 
@@ -104,20 +99,9 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
     }
   }
 
-  /**
-   * Checks the destinations of the job's deliveries. A database is not checked again if the script
-   * is unchanged, so that an interrupted change can be completed while the database is down.
-   */
-  void checkDestinations(DestinationRegistry destinations, PlannerSession planner) {
+  /** Checks that the job may use the destinations of its deliveries. */
+  void checkDestinations(DestinationRegistry destinations) {
     destinations.reload();
-    Map<String, JobDestination> allowed = destinations.allowedFor(job);
-    boolean changed =
-        broker
-            .operations()
-            .jobs()
-            .find(job.name())
-            .filter(it -> it.script().equals(job.script()))
-            .isEmpty();
     for (JobDelivery delivery : job.plan().deliveries()) {
       destinations
           .refusal(job.owner(), delivery)
@@ -128,11 +112,6 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
                 "Table " + delivery.table() + " cannot be delivered: " + cause,
                 "docs/operating/sql-jobs.md describes destinations.");
           });
-      if (changed && allowed.get(delivery.table()) instanceof JobDestination.Jdbc database) {
-        planner.call(
-            new PlannerRequest.CheckDatabase(job.name(), job.script(), delivery, database),
-            PlannerResponse.Done.class);
-      }
     }
   }
 }

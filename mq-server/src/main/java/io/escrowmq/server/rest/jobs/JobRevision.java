@@ -49,9 +49,12 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   /** Returns the job as it is after the change. */
   StoredJob next(String name, String owner, JobPlan compiled, AgreedJobVersion agreed, long nowMs) {
     JobPlan plan =
-        compiled.withDeliveryEpochs(
+        compiled.withDeliveries(
             compiled.deliveries().stream()
-                .map(it -> continuedDelivery(compiled, it).map(JobDelivery::epoch).orElse(nowMs))
+                .map(it ->
+                    continuedDelivery(compiled, it)
+                        .map(old -> it.withEpoch(old.epoch()).withDeclarations(old.declarations()))
+                        .orElse(it.withEpoch(nowMs)))
                 .toList());
     String script = ScriptText.normalize(change.script());
     boolean same =

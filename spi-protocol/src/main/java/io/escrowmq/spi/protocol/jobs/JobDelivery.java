@@ -9,6 +9,8 @@ package io.escrowmq.spi.protocol.jobs;
  * @param epoch part of each message's deduplication key, so that a new epoch delivers messages
  *     again. A delivery gets a new epoch whenever a change of the job sets its offsets; all brokers
  *     store the same epoch
+ * @param declarations the table's current and former declarations, which only the worker
+ *     interprets; empty if a release without them has stored the job
  */
 public record JobDelivery(
     String table,
@@ -16,7 +18,18 @@ public record JobDelivery(
     String destination,
     String databaseTable,
     String answers,
-    long epoch) {
+    long epoch,
+    String declarations) {
+  /** Creates a delivery without declarations. */
+  public JobDelivery(
+      String table,
+      String topic,
+      String destination,
+      String databaseTable,
+      String answers,
+      long epoch) {
+    this(table, topic, destination, databaseTable, answers, epoch, "");
+  }
 
   /** Creates a delivery with the epoch 0. */
   public JobDelivery(
@@ -26,7 +39,13 @@ public record JobDelivery(
 
   /** Returns a copy with another epoch. */
   public JobDelivery withEpoch(long changed) {
-    return new JobDelivery(table, topic, destination, databaseTable, answers, changed);
+    return new JobDelivery(
+        table, topic, destination, databaseTable, answers, changed, declarations);
+  }
+
+  /** Returns a copy with other declarations. */
+  public JobDelivery withDeclarations(String changed) {
+    return new JobDelivery(table, topic, destination, databaseTable, answers, epoch, changed);
   }
 
   /** Returns the consumer group in which a job reads the topic. */

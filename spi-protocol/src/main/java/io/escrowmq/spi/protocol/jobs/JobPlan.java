@@ -59,12 +59,14 @@ public record JobPlan(
 
   /** Returns a copy with another epoch for each delivery. */
   public JobPlan withDeliveryEpochs(List<Long> epochs) {
-    return new JobPlan(
-        inputs,
-        outputs,
+    return withDeliveries(
         IntStream.range(0, deliveries.size())
             .mapToObj(i -> deliveries.get(i).withEpoch(epochs.get(i)))
-            .toList(),
-        stateSignatures);
+            .toList());
+  }
+
+  /** Returns a copy with other deliveries. */
+  public JobPlan withDeliveries(List<JobDelivery> changed) {
+    return new JobPlan(inputs, outputs, changed, stateSignatures);
   }
 }

@@ -77,4 +77,20 @@ public record StoredJob(
         formerOutputs,
         changed);
   }
+
+  /** Returns a copy whose plan has other deliveries. */
+  public StoredJob withDeliveries(List<JobDelivery> changed) {
+    return new StoredJob(
+        name,
+        version,
+        script,
+        owner,
+        appliedAtMs,
+        from,
+        fromMs,
+        plan.withDeliveries(changed),
+        formerInputs,
+        formerOutputs,
+        control);
+  }
 }

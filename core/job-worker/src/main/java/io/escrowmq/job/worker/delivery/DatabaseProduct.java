@@ -1,6 +1,12 @@
 package io.escrowmq.job.worker.delivery;
 
 import com.zaxxer.hikari.HikariConfig;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlErrors;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +19,9 @@ enum DatabaseProduct {
   MARIADB,
   H2;
 
+  private static final String READ_COMMITTED =
+      "set session characteristics as transaction isolation level read committed";
+
   /**
    * Returns the product of a URL such as {@code jdbc:postgresql://host/name}. MySQL uses MariaDB's
    * driver.
@@ -21,19 +30,44 @@ enum DatabaseProduct {
     return valueOf(url.split(":", 3)[1].toUpperCase(Locale.ROOT));
   }
 
+  /**
+   * Sets up every new session explicitly, because the database's defaults can change at any time.
+   */
   void configure(HikariConfig pool, Duration timeout) {
     switch (this) {
       case POSTGRESQL -> {
         // This setting lets a string be written to a column of type uuid, jsonb or enum.
         pool.addDataSourceProperty("stringtype", "unspecified");
+        // A message is acknowledged after the commit, so the commit must be durable.
+        pool.setConnectionInitSql(
+            READ_COMMITTED
+                + "; select set_config('synchronous_commit', 'on', false) where current_setting('synchronous_commit') in ('on', 'off')");
         pool.addDataSourceProperty("socketTimeout", Long.toString(timeout.toSeconds()));
       }
       case MARIADB -> {
         // Without the strict mode, the database would truncate a value instead of rejecting it.
-        pool.setConnectionInitSql("set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES'");
+        pool.setConnectionInitSql(
+            "set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES', autocommit = 1, completion_type = 'NO_CHAIN', sql_safe_updates = 0, sql_select_limit = 18446744073709551615");
+        pool.addDataSourceProperty("transactionIsolation", "READ-COMMITTED");
+        pool.addDataSourceProperty("tinyInt1isBit", "false");
         pool.addDataSourceProperty("socketTimeout", Long.toString(timeout.toMillis()));
       }
-      case H2 -> {}
+      case H2 -> pool.setConnectionInitSql(READ_COMMITTED);
+    }
+  }
+
+  /**
+   * Throws on a read-only server. MariaDB and MySQL would let a privileged account write to a
+   * former primary.
+   */
+  void requireWritable(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "select " + DatabaseVendor.valueOf(name()).readOnlyCondition() + " limit 1")) {
+      if (row.next() && row.getBoolean(1)) {
+        throw SqlErrors.readOnly();
+      }
     }
   }
 

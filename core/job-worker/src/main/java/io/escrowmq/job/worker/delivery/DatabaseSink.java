@@ -8,7 +8,9 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -46,7 +50,12 @@ public final class DatabaseSink implements DeliverySink {
 
   private static final int MIN_CLEANED_ROWS = 10_000;
 
+  /** Limits the immediate attempts of a transaction that competes with others for a key. */
+  private static final int MAX_ATTEMPTS = 20;
+
   private final DeliveredTable table;
+  private final RowReader reader;
+  private final KeyVersionTable versions;
   private final DatabaseProduct product;
   private final HikariDataSource pool;
   private final Jdbi jdbi;
@@ -57,43 +66,62 @@ public final class DatabaseSink implements DeliverySink {
 
   DatabaseSink(DeliveredTable table, JobDestination.Jdbc database, TimeSource time) {
     this.table = table;
+    this.reader = new RowReader(table);
+    this.versions = new KeyVersionTable(table);
     this.time = time;
     this.nextCleanNanos = new AtomicLong(time.nanos() + CLEAN_DELAY.toNanos());
     this.product = DatabaseProduct.of(database.url());
     HikariConfig config = new HikariConfig();
     config.setPoolName(table.group());
-    config.setJdbcUrl(database.url());
-    config.setUsername(database.username());
-    config.setPassword(database.password());
     config.setMaximumPoolSize(MAX_CONNECTIONS);
     config.setMinimumIdle(0);
     config.setInitializationFailTimeout(-1);
     config.setConnectionTimeout(CONNECT_TIMEOUT.toMillis());
-    config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
     product.configure(config, STATEMENT_TIMEOUT);
+    config.setDataSource(new PrimaryDataSource(database, config.getDataSourceProperties()));
     this.pool = new HikariDataSource(config);
     this.jdbi = Jdbi.create(pool);
   }
 
   /**
    * Checks that the database has the table {@code escrow_inbox}, and a target table that fits the
-   * script's columns. Changes nothing.
+   * script's columns and the results that have waited since a time. Changes nothing.
    *
    * @throws IllegalArgumentException with the cause and the remedy
    */
-  public static void check(DeliveredTable table, JobDestination.Jdbc database, TimeSource time) {
+  public static void check(
+      DeliveredTable table, JobDestination.Jdbc database, long waitingSinceMs, TimeSource time) {
     try (DatabaseSink sink = new DatabaseSink(table, database, time);
         Handle handle = sink.jdbi.open()) {
-      TargetTable _ = sink.target(handle);
+      sink.reader.declarationsSince(waitingSinceMs).forEach(sink.target(handle)::mapping);
     } catch (DeliveryException | JdbiException | SQLException e) {
       throw new IllegalArgumentException(
           "table %s cannot be delivered to %s: %s"
-              .formatted(
-                  table.delivery().table(),
-                  table.delivery().destination(),
-                  classify(e).getMessage()),
+              .formatted(table.delivery().table(), table.delivery().destination(), cause(e)),
           e);
     }
+  }
+
+  /**
+   * Inspects the table of a job that predates the checks in the background, so that an idle job has
+   * its finding too.
+   */
+  DatabaseSink findDefects() {
+    if (table.predatesChecks()) {
+      Thread.startVirtualThread(() -> {
+        try (Handle handle = jdbi.open()) {
+          TargetTable _ = target(handle);
+        } catch (DeliveryException | JdbiException | SQLException e) {
+          log.warn("delivery {} cannot inspect its table yet: {}", table.group(), cause(e));
+        }
+      });
+    }
+    return this;
+  }
+
+  @Override
+  public List<String> defects() {
+    return Optional.ofNullable(target).map(TargetTable::defects).orElse(List.of());
   }
 
   @Override
@@ -110,21 +138,13 @@ public final class DatabaseSink implements DeliverySink {
   public void deliver(List<Received> messages) {
     Map<String, byte[]> bodies = bodiesByKey(messages);
     try (Handle handle = jdbi.open()) {
-      TargetTable resolved = target(handle);
-      handle.useTransaction(transaction ->
-          inbox.onceEach(
-              transaction.getConnection(),
-              table.group(),
-              bodies,
-              (_, keys) ->
-                  resolved.write(
-                      transaction,
-                      keys.stream()
-                          .map(key -> table.values(requireNonNull(bodies.get(key))))
-                          .toList())));
+      write(handle, messages, bodies);
     } catch (RuntimeException | SQLException e) {
-      DeliveryException failure = classify(e);
+      DeliveryException failure =
+          e instanceof DeliveryException known ? known : DeliveryException.outage(cause(e));
       if (!failure.isRejection()) {
+        // After a switchover, the pooled connections may still lead to the former primary.
+        pool.getHikariPoolMXBean().softEvictConnections();
         target = null;
         nextCleanNanos.set(time.nanos() + CLEAN_DELAY.toNanos());
       }
@@ -136,6 +156,51 @@ public final class DatabaseSink implements DeliverySink {
         && cleanInbox(Instant.ofEpochMilli(time.nowMs()).minus(INBOX_RETENTION))) {
       nextCleanNanos.set(dueNanos);
     }
+  }
+
+  private void write(Handle handle, List<Received> messages, Map<String, byte[]> bodies)
+      throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      // Only an error of the rows or of their commit can be the fault of a message.
+      AtomicBoolean writesRows = new AtomicBoolean();
+      try {
+        handle.useTransaction(transaction -> {
+          TargetTable resolved = target(transaction);
+          inbox.onceEach(
+              transaction.getConnection(),
+              table.group(),
+              bodies,
+              (_, keys) -> {
+                List<DeliveredRow> rows =
+                    versions.advance(
+                        transaction,
+                        read(messages, bodies, Set.copyOf(keys)),
+                        resolved.keyColumns());
+                writesRows.set(true);
+                resolved.write(transaction, rows);
+              });
+          product.requireWritable(transaction.getConnection());
+        });
+        return;
+      } catch (ReusedKeyException _) {
+        throw DeliveryException.rejected("another message with the same id has been delivered");
+      } catch (JdbiException e) {
+        String state = sqlCause(e).map(SQLException::getSQLState).orElse("");
+        if (writesRows.get() && !state.isEmpty() && !SqlErrors.isOutage(e)) {
+          throw DeliveryException.rejected(cause(e));
+        } else if (attempt == MAX_ATTEMPTS || !state.matches("23...|40001|40P01")) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private List<DeliveredRow> read(
+      List<Received> messages, Map<String, byte[]> bodies, Set<String> newKeys) {
+    return messages.stream()
+        .filter(it -> newKeys.contains(table.deduplicationKey(it)))
+        .map(it -> reader.read(it, requireNonNull(bodies.get(table.deduplicationKey(it)))))
+        .toList();
   }
 
   private Map<String, byte[]> bodiesByKey(List<Received> messages) {
@@ -159,8 +224,12 @@ public final class DatabaseSink implements DeliverySink {
 
   private TargetTable target(Handle handle) throws SQLException {
     TargetTable known = target;
-    if (known == null) {
-      known = TargetTable.resolve(handle, product, table.delivery().targetTable(), table.output());
+    List<TargetColumn> columns =
+        TargetTable.describe(handle.getConnection(), product, table.delivery().targetTable());
+    if (known == null || !known.columns().equals(columns)) {
+      known = new TargetTable(table, product, columns);
+      reader.declarationsSince(Long.MAX_VALUE).forEach(known::mapping);
+      known.checkKey(handle.getConnection());
       try {
         List<String> _ =
             handle
@@ -170,9 +239,12 @@ public final class DatabaseSink implements DeliverySink {
       } catch (JdbiException e) {
         throw DeliveryException.outage(
             "exactly-once delivery needs the table escrow_inbox. Create the table with the output of './mq ddl inbox --vendor %s' (%s)"
-                .formatted(product.name().toLowerCase(Locale.ROOT), classify(e).getMessage()));
+                .formatted(product.name().toLowerCase(Locale.ROOT), cause(e)));
       }
       target = known;
+    } else if (product == DatabaseProduct.MARIADB) {
+      // Without the unique key, the upsert of MariaDB and MySQL would insert a second row.
+      known.checkKey(handle.getConnection());
     }
     return known;
   }
@@ -198,36 +270,22 @@ public final class DatabaseSink implements DeliverySink {
       handle.execute("delete" + oldRows, table.group(), pageEndMs.orElse(before.toEpochMilli()));
       return pageEndMs.isPresent();
     } catch (JdbiException e) {
-      log.warn(
-          "delivery {} cannot delete old rows of escrow_inbox: {}",
-          table.group(),
-          classify(e).getMessage());
+      log.warn("delivery {} cannot delete old rows of escrow_inbox: {}", table.group(), cause(e));
       return false;
     }
   }
 
-  /**
-   * Classifies a failure as a rejected message or as an outage. Rejections are the SQLSTATE classes
-   * 22 (invalid data) and 23 (violated constraint), and P0001 and 45000, which triggers raise.
-   */
-  private static DeliveryException classify(Exception failure) {
-    if (failure instanceof DeliveryException known) {
-      return known;
-    }
-    if (failure instanceof ReusedKeyException) {
-      return DeliveryException.rejected("another message with the same id has been delivered");
-    }
-    DeliveryException innermost = DeliveryException.outage(failure.toString());
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SQLException error) {
-        String text = String.valueOf(error.getMessage());
-        innermost =
-            String.valueOf(error.getSQLState()).matches("2[23]...|P0001|45000")
-                ? DeliveryException.rejected(text)
-                : DeliveryException.outage(text);
-      }
-    }
-    return innermost;
+  private static String cause(Exception failure) {
+    return failure instanceof DeliveryException
+        ? String.valueOf(failure.getMessage())
+        : sqlCause(failure).map(SQLException::getMessage).orElse(failure.toString());
+  }
+
+  private static Optional<SQLException> sqlCause(Exception failure) {
+    return CauseChain.of(failure)
+        .filter(SQLException.class::isInstance)
+        .map(SQLException.class::cast)
+        .reduce((_, inner) -> inner);
   }
 
   @Override

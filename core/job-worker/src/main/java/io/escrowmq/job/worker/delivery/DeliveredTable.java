@@ -7,8 +7,6 @@ import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.sql.CompiledScript;
 import io.escrowmq.sql.SqlOutput;
 import io.escrowmq.streams.runtime.responses.BodyDecompressor;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A table of an SQL job whose rows are delivered to a web hook or database (the option {@code
@@ -27,34 +25,23 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
     return delivery.epoch() == 0 ? message.id() : delivery.epoch() + ":" + message.id();
   }
 
+  /**
+   * Whether a release without the checks of types and members has stored the job, which must keep
+   * running.
+   */
+  boolean predatesChecks() {
+    return delivery.declarations().isEmpty();
+  }
+
   SqlOutput output() {
+    return output(script, delivery.table());
+  }
+
+  static SqlOutput output(CompiledScript script, String table) {
     return script.outputs().stream()
-        .filter(it -> it.table().equals(delivery.table()))
+        .filter(it -> it.table().equals(table))
         .findFirst()
         .orElseThrow();
-  }
-
-  /** Returns the values of a message's columns. */
-  List<@Nullable Object> values(byte[] body) {
-    if (body.length == 0 && !output().primaryKey().isEmpty()) {
-      throw DeliveryException.rejected(
-          "the empty message deletes a key, and deletions are not delivered");
-    }
-    try {
-      return script.values(delivery.table(), body);
-    } catch (IllegalArgumentException e) {
-      throw DeliveryException.rejected(String.valueOf(e.getMessage()));
-    }
-  }
-
-  /**
-   * Rejects a message whose body does not match the table's columns. The check is skipped if the
-   * job itself writes the table's topic.
-   */
-  void checkForeignMessage(byte[] body) {
-    if (!output().written()) {
-      var _ = values(body);
-    }
   }
 
   /** Returns the decompressed body. */

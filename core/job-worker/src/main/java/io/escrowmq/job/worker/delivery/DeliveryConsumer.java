@@ -84,7 +84,8 @@ public final class DeliveryConsumer implements AutoCloseable {
         table,
         switch (destination) {
           case JobDestination.Http http -> new WebHookSink(table, http, client::send, time);
-          case JobDestination.Jdbc database -> new DatabaseSink(table, database, time);
+          case JobDestination.Jdbc database ->
+              new DatabaseSink(table, database, time).findDefects();
         },
         time);
   }
@@ -108,6 +109,11 @@ public final class DeliveryConsumer implements AutoCloseable {
         oldest.sinceMs(),
         oldest.rejection(),
         lastRejection);
+  }
+
+  /** See {@link DeliverySink#defects}. */
+  public List<String> defects() {
+    return sink.defects();
   }
 
   private void deliver(List<Received> messages) throws InterruptedException {

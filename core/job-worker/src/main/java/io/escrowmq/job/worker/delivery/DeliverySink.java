@@ -18,6 +18,13 @@ interface DeliverySink extends AutoCloseable {
    */
   void deliver(List<Received> messages) throws InterruptedException;
 
+  /**
+   * The causes for which a stored job's delivery would be refused if the job were applied again.
+   */
+  default List<String> defects() {
+    return List.of();
+  }
+
   @Override
   void close();
 }

@@ -22,6 +22,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ final class WebHookSink implements DeliverySink {
   private final JobDestination.Http destination;
   private final Consumer<Outgoing> answers;
   private final TimeSource time;
-  private final String contentType;
+  private final RowReader reader;
   private final HttpClient http =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
@@ -61,8 +62,7 @@ final class WebHookSink implements DeliverySink {
     this.table = table;
     this.destination = destination;
     this.answers = answers;
-    this.contentType =
-        table.output().format().equals("json") ? "application/json" : "application/octet-stream";
+    this.reader = new RowReader(table);
   }
 
   @Override
@@ -106,7 +106,9 @@ final class WebHookSink implements DeliverySink {
 
   private HttpRequest request(Received message) {
     byte[] body = DeliveredTable.body(message);
-    table.checkForeignMessage(body);
+    String contentType =
+        reader.checkForWebHook(message, body) ? "application/json" : "application/octet-stream";
+    MessageVersion version = MessageVersion.of(message);
     // The id is escaped, including its dots, because producers can choose any id and dots separate
     // the parts of the signed text.
     String id = URLEncoder.encode(message.id(), UTF_8).replace(".", "%2E");
@@ -114,6 +116,9 @@ final class WebHookSink implements DeliverySink {
     return HttpRequest.newBuilder(URI.create(destination.url()))
         .header("Content-Type", contentType)
         .header("User-Agent", "EscrowMQ")
+        .header(
+            "escrowmq-version",
+            String.format(Locale.ROOT, "%014d-%019d", version.storeMs(), version.offset()))
         .header("webhook-id", id)
         .header("webhook-timestamp", timestamp)
         .header("webhook-signature", "v1," + sign(id + "." + timestamp + ".", body))

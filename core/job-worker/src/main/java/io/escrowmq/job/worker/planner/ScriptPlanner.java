@@ -5,6 +5,7 @@ import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.job.worker.delivery.DatabaseSink;
+import io.escrowmq.job.worker.delivery.DeclarationHistory;
 import io.escrowmq.job.worker.delivery.DeliveredTable;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
@@ -84,11 +85,15 @@ public final class ScriptPlanner {
   private PlannerResponse handle(PlannerRequest request) {
     return switch (request) {
       case PlannerRequest.Compile it -> compile(it);
+      case PlannerRequest.PlanDelivery it ->
+          new PlannerResponse.DeliveryPlanned(
+              DeclarationHistory.extend(it, script -> Sql.compile(it.job(), script, functions)));
       case PlannerRequest.CheckDatabase it -> {
         DatabaseSink.check(
             new DeliveredTable(
                 it.job(), it.delivery(), Sql.compile(it.job(), it.script(), functions)),
             it.database(),
+            it.waitingSinceMs(),
             time);
         yield new PlannerResponse.Done();
       }

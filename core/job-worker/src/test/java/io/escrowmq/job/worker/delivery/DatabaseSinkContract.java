@@ -13,8 +13,15 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.Sql;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Gatherers;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
@@ -27,8 +34,9 @@ abstract class DatabaseSinkContract {
   private static final String COLUMNS = "shop STRING, total DECIMAL(20,2), since TIMESTAMP(3)";
   private static final String KEYED = COLUMNS + ", PRIMARY KEY (shop) NOT ENFORCED";
 
-  private JobDestination.Jdbc database;
-  private Handle handle;
+  final DeliveryFixture job = new DeliveryFixture();
+  JobDestination.Jdbc database;
+  Handle handle;
 
   /** Returns the URL of an empty database or schema. */
   abstract String url(String name);
@@ -82,7 +90,7 @@ abstract class DatabaseSinkContract {
     try (DatabaseSink sink = new DatabaseSink(table(KEYED), database, TimeSource.system())) {
       sink.deliver(List.of(message("1", "a", "null"), message("2", "a", "2.00")));
       sink.deliver(List.of(message("1", "a", "null")));
-      assertThatThrownBy(() -> table(KEYED).values(new byte[0]))
+      assertThatThrownBy(() -> sink.deliver(List.of(job.message(""))))
           .hasMessageContaining("deletions are not delivered");
     }
     assertThat(rows()).containsExactly("a 2.00");
@@ -105,14 +113,14 @@ abstract class DatabaseSinkContract {
 
   @Test
   void theCheckNamesTheMismatch() {
-    DatabaseSink.check(table(COLUMNS), database, TimeSource.system());
-    assertThatThrownBy(
-            () -> DatabaseSink.check(table("total DECIMAL(20,3)"), database, TimeSource.system()))
+    DatabaseSink.check(table(COLUMNS), database, 0, TimeSource.system());
+    assertThatThrownBy(() ->
+            DatabaseSink.check(table("total DECIMAL(20,3)"), database, 0, TimeSource.system()))
         .hasMessageContaining("would round");
     assertThatThrownBy(
-            () -> DatabaseSink.check(table("town STRING"), database, TimeSource.system()))
+            () -> DatabaseSink.check(table("town STRING"), database, 0, TimeSource.system()))
         .hasMessageContaining("has no column town");
-    assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database, TimeSource.system()))
+    assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database, 0, TimeSource.system()))
         .hasMessageContaining("no primary key");
     assertThatThrownBy(() ->
             DatabaseSink.check(
@@ -121,10 +129,11 @@ abstract class DatabaseSinkContract {
                     0,
                     "CREATE TABLE sales (shop STRING, n DECIMAL(20,2)); INSERT INTO revenue SELECT shop, MAX(n) FROM sales GROUP BY shop"),
                 database,
+                0,
                 TimeSource.system()))
         .hasMessageContaining("every intermediate result");
     handle.execute("drop table escrow_inbox");
-    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, TimeSource.system()))
+    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, 0, TimeSource.system()))
         .hasMessageContaining("ddl inbox");
   }
 
@@ -137,6 +146,135 @@ abstract class DatabaseSinkContract {
     }
     assertThat(handle.select("select processed_at_ms from escrow_inbox").mapTo(Long.class).set())
         .containsExactlyInAnyOrder(2L, 9L);
+  }
+
+  @Test
+  void theNewestMessageOfAKeyWinsInAnyOrderAndAfterARestart() throws Exception {
+    handle.execute("create unique index by_shop on revenue (shop)");
+    DeliveredTable table = job.apply(KEYED, "");
+    Received oldest = job.message("{'shop':'s0','total':-1}");
+    List<Received> messages = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      messages.add(job.message("{'shop':'s%s','total':%s}".formatted(i % 3, i)));
+    }
+    long seed = Long.getLong("escrowmq.seed", 1);
+    System.out.println("seed " + seed);
+    Collections.shuffle(messages, new Random(seed));
+    try (DatabaseSink sink = sink(table);
+        ExecutorService queues = Executors.newFixedThreadPool(4)) {
+      for (Future<?> batch :
+          messages.stream()
+              .gather(Gatherers.windowFixed(5))
+              .map(it -> queues.submit(() -> sink.deliver(it)))
+              .toList()) {
+        batch.get();
+      }
+      sink.cleanInbox(Instant.parse("9999-01-01T00:00:00Z"));
+    }
+    try (DatabaseSink sink = sink(table)) {
+      sink.deliver(List.of(oldest));
+    }
+    assertThat(rows()).containsExactly("s0 57.00", "s1 58.00", "s2 59.00");
+    try (DatabaseSink afterReset = sink(table(KEYED, 7, ""))) {
+      afterReset.deliver(List.of(oldest));
+    }
+    assertThat(rows()).contains("s0 -1.00");
+    assertThat(
+            handle
+                .select(
+                    "select message_key from escrow_inbox where consumer_group = 'books-revenue/keys' and content_hash like '7:ru %'")
+                .mapTo(String.class)
+                .list())
+        .containsExactly("004d0a6dfa666b3b8c36758cc50198fc");
+  }
+
+  @Test
+  void waitingResultsReachARenamedColumnButNotAReplacedOne() {
+    job.apply("shop STRING, amt INT, gone INT", "k, x, y");
+    Received waiting = job.result("{'shop':'a','amt':20,'gone':1}");
+    try (DatabaseSink sink = sink(job.apply("shop STRING, total DECIMAL(20,2)", "k, x"))) {
+      sink.deliver(List.of(waiting, job.result("{'shop':'b','total':1.50}")));
+    }
+    assertThat(rows()).containsExactly("a 20.00", "b 1.50");
+    handle.execute("alter table revenue rename column total to tax");
+    DeliveredTable replaced = job.apply("shop STRING, tax INT", "k, x * 2");
+    assertThatThrownBy(() -> DatabaseSink.check(replaced, database, 0, TimeSource.system()))
+        .hasMessageContainingAll("undelivered results", "no column total");
+    DatabaseSink.check(replaced, database, Long.MAX_VALUE, TimeSource.system());
+  }
+
+  @Test
+  void onlySafePairsOfTypesAreAccepted() {
+    assertTypes(
+        "TIMESTAMP(3)",
+        "'2025-07-14T22:00:00.001Z'",
+        "timestamp(3);timestamp(6)",
+        "date;timestamp(0);time;varchar(40)");
+    assertTypes(
+        "STRING",
+        "'abc'",
+        "text;varchar(5);char(3)",
+        "decimal(12,2);int;timestamp(3);date;boolean");
+    assertTypes("DOUBLE", "10.5", "double precision", "int;decimal(30,10);float4");
+    assertTypes(
+        "BIGINT", "7", "bigint;int;smallint;decimal(20,2);varchar(20)", "double precision;date");
+    assertTypes("DATE", "'2025-07-15'", "date;timestamp(0)", "int");
+    assertTypes("BOOLEAN", "true", "boolean", "varchar(5)");
+    assertTypes("ARRAY<INT>", "[1]", "text", "int");
+  }
+
+  /** Tries a script's type with database types, which semicolons separate. */
+  void assertTypes(String type, String json, String safe, String lossy) {
+    try (DatabaseSink sink = sink(job.apply("v " + type, ""))) {
+      for (String column : (safe + ";" + lossy).split(";", -1)) {
+        handle.execute("drop table revenue");
+        handle.execute("create table revenue (v " + column + ")");
+        List<Received> message = List.of(job.message("{'v':" + json + "}"));
+        if (List.of(safe.split(";", -1)).contains(column)) {
+          sink.deliver(message);
+        } else {
+          assertThatThrownBy(() -> sink.deliver(message), "%s into %s", type, column)
+              .hasMessageContaining("would round");
+        }
+      }
+    }
+  }
+
+  @Test
+  void aStoredJobWithALossyPairRunsOnWithADefect() {
+    String script = DeliveryFixture.script("shop STRING, total DOUBLE", "", "");
+    try (DatabaseSink sink = sink(job.storeUnchecked(script))) {
+      sink.deliver(List.of(message("1", "a", "1.5")));
+      assertThat(sink.defects()).singleElement().asString().contains("values of DOUBLE");
+    }
+    assertThat(rows()).containsExactly("a 1.50");
+    assertThatThrownBy(
+            () -> DatabaseSink.check(job.apply(script, 0), database, 0, TimeSource.system()))
+        .hasMessageContaining("values of DOUBLE");
+  }
+
+  /**
+   * The first statement makes new sessions read-only; the second one ends that and changes other
+   * defaults.
+   */
+  void assertResumesAfter(String readOnly, String writable) {
+    handle.execute("create unique index by_shop on revenue (shop)");
+    try (DatabaseSink sink = sink(table(KEYED))) {
+      handle.execute(readOnly);
+      try {
+        assertFails(sink, false, message("1", "a", "1.00"));
+      } finally {
+        handle.execute(writable);
+      }
+      sink.deliver(List.of(message("1", "a", "1.00"), message("2", "b", "1.00")));
+      sink.deliver(List.of(message("3", "a", "2.00"), message("4", "b", "2.00")));
+      assertFails(sink, true, message("5", "longer than ten", "1.00"));
+    }
+    assertThat(rows()).containsExactly("a 2.00", "b 2.00");
+  }
+
+  private DatabaseSink sink(DeliveredTable table) {
+    return new DatabaseSink(table, database, TimeSource.system());
   }
 
   private static void assertFails(DatabaseSink sink, boolean rejection, Received... messages) {

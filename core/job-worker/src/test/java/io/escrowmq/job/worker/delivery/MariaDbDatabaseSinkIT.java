@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("mariadb")
-final class MariaDbDatabaseSinkIT extends DatabaseSinkContract {
+final class MariaDbDatabaseSinkIT extends MySqlDatabaseSinkContract {
   private static DevMariaDb mariaDb;
 
   @BeforeAll

@@ -83,6 +83,7 @@ final class WebHookSinkTest {
     library.verify(MESSAGE.text(), headers);
     assertThatThrownBy(() -> library.verify("{}", headers)).hasMessageContaining("signature");
     assertThat(headers.firstValue("webhook-id")).contains(MESSAGE.id());
+    assertThat(headers.firstValue("escrowmq-version").orElseThrow()).matches("\\d{14}-\\d{19}");
     assertThat(answers).isEmpty();
   }
 

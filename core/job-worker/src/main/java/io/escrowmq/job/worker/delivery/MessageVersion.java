@@ -1,0 +1,63 @@
+package io.escrowmq.job.worker.delivery;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.spi.protocol.jobs.OriginalPlace;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The place of a message among all messages of its topic. As in a query, the store time orders the
+ * messages of different queues.
+ *
+ * @param queueHash identifies the broker and the queue
+ * @param position the position in the broker's store
+ */
+record MessageVersion(long storeMs, long queueHash, long offset, long position) {
+  /** POP delivers resent dead letters with offsets from this one on. */
+  private static final long FIRST_RESENT_OFFSET = 1_000_000_000_000_000L;
+
+  /**
+   * Returns a message's version. A resent dead letter has the version of its original, or else its
+   * send time.
+   */
+  static MessageVersion of(Received message) {
+    StoredMessage stored = Wire.stored(message);
+    OriginalPlace place =
+        stored.offset() < FIRST_RESENT_OFFSET
+            ? new OriginalPlace(
+                stored.storeMs(), stored.queue(), stored.offset(), stored.position())
+            : message
+                .property(OriginalPlace.PROPERTY)
+                .flatMap(OriginalPlace::parse)
+                .orElse(new OriginalPlace(stored.bornMs(), -1, 0, 0));
+    return new MessageVersion(
+        place.storeMs(),
+        (Wire.broker(message).orElse("") + "/" + place.queue()).hashCode(),
+        place.offset(),
+        place.position());
+  }
+
+  static MessageVersion parse(String text) {
+    long[] parts =
+        Arrays.stream(text.split(" ", -1))
+            .mapToLong(it -> Long.parseLong(it, Character.MAX_RADIX))
+            .toArray();
+    return new MessageVersion(parts[0], parts[1], parts[2], parts[3]);
+  }
+
+  String text() {
+    return LongStream.of(storeMs, queueHash, offset, position)
+        .mapToObj(it -> Long.toString(it, Character.MAX_RADIX))
+        .collect(Collectors.joining(" "));
+  }
+
+  boolean isOlderThan(MessageVersion other) {
+    if (storeMs != other.storeMs) {
+      return storeMs < other.storeMs;
+    }
+    return queueHash == other.queueHash ? offset < other.offset : position < other.position;
+  }
+}

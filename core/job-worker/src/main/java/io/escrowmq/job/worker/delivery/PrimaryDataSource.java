@@ -1,0 +1,106 @@
+package io.escrowmq.job.worker.delivery;
+
+import com.zaxxer.hikari.util.DriverDataSource;
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.tables.SqlErrors;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
+import java.util.Properties;
+import java.util.logging.Logger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/**
+ * Connects to the first host of a URL that accepts writes. The drivers would also choose a
+ * read-only host.
+ */
+final class PrimaryDataSource implements DataSource {
+  private static final Pattern HOSTS =
+      Pattern.compile("(jdbc:(?:postgresql|mariadb)[a-z:-]*//)([^/?]+)(.*)");
+
+  private final DatabaseProduct product;
+  private final List<DriverDataSource> hosts;
+
+  PrimaryDataSource(JobDestination.Jdbc database, Properties properties) {
+    Matcher url = HOSTS.matcher(database.url());
+    Stream<String> urls =
+        url.matches()
+            ? Stream.of(url.group(2).split(",", -1)).map(host -> url.group(1) + host + url.group(3))
+            : Stream.of(database.url());
+    this.product = DatabaseProduct.of(database.url());
+    this.hosts =
+        urls.map(it ->
+                new DriverDataSource(
+                    it, null, properties, database.username(), database.password()))
+            .toList();
+  }
+
+  @Override
+  public Connection getConnection() throws SQLException {
+    SQLException failure = SqlErrors.readOnly();
+    for (DataSource host : hosts) {
+      try {
+        return writable(host.getConnection());
+      } catch (SQLException e) {
+        failure = SqlErrors.isReadOnly(failure) ? e : failure;
+      }
+    }
+    throw failure;
+  }
+
+  @Override
+  public Connection getConnection(String username, String password) throws SQLException {
+    throw new SQLFeatureNotSupportedException();
+  }
+
+  private Connection writable(Connection connection) throws SQLException {
+    try {
+      product.requireWritable(connection);
+      return connection;
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void setLoginTimeout(int seconds) {
+    DriverManager.setLoginTimeout(seconds);
+  }
+
+  @Override
+  public int getLoginTimeout() {
+    return DriverManager.getLoginTimeout();
+  }
+
+  @Override
+  public PrintWriter getLogWriter() throws SQLException {
+    throw new SQLFeatureNotSupportedException();
+  }
+
+  @Override
+  public void setLogWriter(PrintWriter out) throws SQLException {
+    throw new SQLFeatureNotSupportedException();
+  }
+
+  @Override
+  public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+    throw new SQLFeatureNotSupportedException();
+  }
+
+  @Override
+  public <T> T unwrap(Class<T> type) throws SQLException {
+    throw new SQLFeatureNotSupportedException();
+  }
+
+  @Override
+  public boolean isWrapperFor(Class<?> type) {
+    return false;
+  }
+}
