@@ -52,7 +52,7 @@ public final class PooledConnections {
     try {
       connection.abort(Runnable::run);
       // HikariCP does not notice an abort, but evicts a connection that throws SQLSTATE class 08.
-      connection.createStatement().close();
+      connection.prepareStatement("select 1").close();
     } catch (SQLException closed) {
       failure.addSuppressed(closed);
     }

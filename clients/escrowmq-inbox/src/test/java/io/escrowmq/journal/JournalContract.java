@@ -145,6 +145,18 @@ abstract class JournalContract {
     assertThatThrownBy(() -> Journal.inSchema("a;b")).isInstanceOf(IllegalArgumentException.class);
   }
 
+  @Test
+  void anUncommittedRowIsNoOutcomeAtAnyIsolationLevel() throws Exception {
+    try (Connection open = transaction();
+        Connection reader = source.getConnection()) {
+      journal.committing(open, "open");
+      reader.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+      assertThat(journal.written(reader, "open")).isEmpty();
+      assertThat(reader.getTransactionIsolation())
+          .isEqualTo(Connection.TRANSACTION_READ_UNCOMMITTED);
+    }
+  }
+
   private Connection transaction() throws SQLException {
     Connection connection = source.getConnection();
     connection.setAutoCommit(false);

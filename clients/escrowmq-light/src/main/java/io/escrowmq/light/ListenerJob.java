@@ -34,6 +34,7 @@ final class ListenerJob {
   /** The number of local retries of the message at index {@code next}. */
   private int failures;
 
+  private boolean retrying;
   private long resumeNanos;
 
   ListenerJob(
@@ -76,7 +77,7 @@ final class ListenerJob {
     boolean proceed = true;
     while (proceed && remaining() > 0) {
       List<InFlightMessage> slice = inFlight.subList(next, next + Math.min(batchSize, remaining()));
-      if (listenerPool.isAbandoned() || (failures > 0 && listenerPool.isClosing())) {
+      if (listenerPool.isAbandoned() || (retrying && listenerPool.isClosing())) {
         settle(remaining(), InFlightMessage::redeliverNow);
       } else if (slice.stream().allMatch(InFlightMessage::begin)) {
         proceed = process(slice);
@@ -95,7 +96,7 @@ final class ListenerJob {
 
   /** Whether the job's next message waits for a local retry. */
   boolean hasFailed() {
-    return failures > 0;
+    return retrying;
   }
 
   /**
@@ -143,6 +144,7 @@ final class ListenerJob {
       List<InFlightMessage> slice, List<Received> messages, @Nullable Throwable failure) {
     if (failure == null) {
       failures = 0;
+      retrying = false;
       boolean willBeRedelivered = !slice.stream().allMatch(InFlightMessage::isValid);
       settle(slice.size(), InFlightMessage::acknowledge);
       if (willBeRedelivered && listenerPool.listening().isOrdered()) {
@@ -161,13 +163,15 @@ final class ListenerJob {
       batchSize = 1;
       return true;
     }
-    return handleFailure(slice.get(0), messages.get(0), failure);
+    Verdict verdict = verdictOn(messages.get(0), failure);
+    return verdict.kind() == Verdict.Kind.POSTPONE
+        ? postpone(verdict.pause().orElseThrow())
+        : handleFailure(slice.get(0), messages.get(0), failure, verdict);
   }
 
   private boolean handleFailure(
-      InFlightMessage inFlightMessage, Received message, Throwable failure) {
+      InFlightMessage inFlightMessage, Received message, Throwable failure, Verdict verdict) {
     Listening listening = listenerPool.listening();
-    Verdict verdict = verdictOn(message, failure);
     int attempt = message.attempt();
     Optional<Duration> pause = verdict.pause().or(() -> listening.backoffAfter(attempt));
     FailureSummary summary = FailureSummary.of(verdict.cause().orElse(failure));
@@ -187,6 +191,7 @@ final class ListenerJob {
       return pause(pause.orElse(LOCAL_RETRY_BACKOFF));
     }
     failures = 0;
+    retrying = false;
     return true;
   }
 
@@ -218,6 +223,12 @@ final class ListenerJob {
    */
   private boolean pause(Duration time) {
     failures++;
+    return postpone(time);
+  }
+
+  /** Like {@link #pause}, without counting an attempt. */
+  private boolean postpone(Duration time) {
+    retrying = true;
     resumeNanos = listenerPool.clock().nanos() + time.toNanos();
     return listenerPool.isClosing();
   }

@@ -9,6 +9,7 @@ public final class Verdict {
 
   enum Kind {
     RETRY,
+    POSTPONE,
     DEAD_LETTER,
     DONE
   }
@@ -41,6 +42,14 @@ public final class Verdict {
       throw new IllegalArgumentException("the retry backoff must be 1 ms or more, not " + pause);
     }
     return new Verdict(Kind.RETRY, pause);
+  }
+
+  /**
+   * Keeps the message in this client, and repeats the same attempt after the pause, which must be
+   * at least 1 ms. For failures that the message has not caused, such as a database outage.
+   */
+  public static Verdict postpone(Duration pause) {
+    return new Verdict(Kind.POSTPONE, retryAfter(pause).pause);
   }
 
   /**

@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -225,6 +227,35 @@ final class ReceivingTest {
     assertThat(change.frame().fields())
         .containsEntry("exceptionClass", "java.io.IOException")
         .containsEntry("exceptionMessage", "no funds");
+  }
+
+  @Test
+  void aPostponedMessageRepeatsItsLastAttempt() throws Exception {
+    List<Integer> attempts = new CopyOnWriteArrayList<>();
+    client.listen(
+        ORDERS
+            .attempts(1)
+            .onFailure((message, failure) ->
+                attempts.size() == 1 ? Verdict.postpone(Duration.ofMillis(1)) : Verdict.retry()),
+        message -> {
+          attempts.add(message.attempt());
+          throw new IOException("no database");
+        });
+    server
+        .next(ProtocolCodes.POP)
+        .answer(
+            ProtocolCodes.SUCCESS,
+            ScriptedServer.message(5, "good"),
+            lease(1, 60_000, "startOffsetInfo", "0 0 5", "restNum", "0"));
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> {
+          clock.advance(Duration.ofMillis(1));
+          return attempts.size() > 1;
+        });
+    nextBesidesNotifications(ProtocolCodes.SEND_BACK).answer(ProtocolCodes.SUCCESS);
+
+    assertThat(attempts).containsExactly(1, 1);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -119,6 +120,15 @@ class PostgresOutboxIT extends OutboxContract {
   private static String locationAt(String url) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
       return TABLE.location(connection);
+    }
+  }
+
+  @Test
+  void trustsNoEmptyResultOfAFormerPrimary() throws Exception {
+    database.execute("set default_transaction_read_only = on");
+    try (RelayConnection connection = new RelayConnection(database.pool(Callable::call))) {
+      assertThatThrownBy(new RowStore(connection, TABLE)::readBlocked)
+          .matches(SqlErrors::isReadOnly);
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.inbox.Fence;
+import io.escrowmq.tables.SqlErrors;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -366,5 +368,23 @@ final class StepParticipantTest {
   private Step<Long, String> step(Step.Work<Long, String> work) {
     return Step.of("debit", Long.class, String.class, work)
         .undo((_, _, call) -> calls.add("undo, committed " + call.committed()));
+  }
+
+  @Test
+  void connectionsToAFormerPrimaryCostNoAttempt() throws Exception {
+    AtomicInteger staleConnections = new AtomicInteger(10);
+    LocalTransactions pool =
+        new LocalTransactions() {
+          @Override
+          public <T> T run(Work<T> work) throws Exception {
+            if (staleConnections.getAndDecrement() > 0) {
+              throw SqlErrors.readOnly();
+            }
+            return database.run(work);
+          }
+        };
+
+    assertThat(database.deliver(plain, "do", Optional.of(pool))).isEqualTo("'done':'booked'");
+    assertThat(database.cents()).isEqualTo(900);
   }
 }

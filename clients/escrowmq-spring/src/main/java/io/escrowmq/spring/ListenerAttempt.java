@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.tables.SqlErrors;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -16,6 +17,8 @@ final class ListenerAttempt {
 
   private final @Nullable SharedCalls sharedCalls;
   private volatile boolean committed;
+  private boolean called;
+  private boolean outage;
   private @Nullable Map<String, String> logContext;
 
   /** Carries a failure and its attempt through the client to the failure handler. */
@@ -52,11 +55,21 @@ final class ListenerAttempt {
 
   /** Calls the method within its transaction. Calls that share a transaction have no result. */
   @Nullable Object call(ListenerMethod method, List<IncomingMessage> messages) throws Exception {
+    called = true;
     if (sharedCalls == null) {
       return method.call(messages);
     }
     sharedCalls.callEach(method, messages);
     return null;
+  }
+
+  void onTransactionFailure(Exception failure) {
+    outage = !called && SqlErrors.isOutage(failure);
+  }
+
+  /** Returns whether the database failed before the method was called. */
+  boolean isOutage() {
+    return outage;
   }
 
   /** Records that the database has the method's effects and the inbox row. */

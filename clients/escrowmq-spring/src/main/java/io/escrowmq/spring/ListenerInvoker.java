@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -18,6 +19,7 @@ import org.springframework.messaging.converter.MessageConversionException;
 final class ListenerInvoker {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerInvoker.class);
+  private static final Duration OUTAGE_PAUSE = Duration.ofSeconds(5);
 
   private final ListenerConfig listenerConfig;
   private final ListenerMethod method;
@@ -114,7 +116,7 @@ final class ListenerInvoker {
   /** The verdict is not needed, because the inbox would skip a retry. */
   private void reportAfterCommit(
       IncomingMessage message, Throwable failure, ListenerAttempt attempt) {
-    attempt.withLogContext(() -> verdict(message.received(), failure, true));
+    attempt.withLogContext(() -> verdict(message.received(), failure, true, false));
   }
 
   private void process(List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception {
@@ -156,9 +158,10 @@ final class ListenerInvoker {
     if (thrown instanceof ListenerAttempt.Failure failure) {
       ListenerAttempt attempt = failure.attempt();
       return attempt.withLogContext(() ->
-          verdict(message, failure.thrown(), attempt.isCommitted()).causedBy(failure.thrown()));
+          verdict(message, failure.thrown(), attempt.isCommitted(), attempt.isOutage())
+              .causedBy(failure.thrown()));
     }
-    return verdict(message, thrown, false);
+    return verdict(message, thrown, false, false);
   }
 
   /**
@@ -167,12 +170,14 @@ final class ListenerInvoker {
    * @param committed whether the listener's transaction has committed despite the failure. The
    *     message must then neither become a dead letter nor be reported as failed to a requester,
    *     because the application would compensate or repeat an effect that has happened
+   * @param outage whether the database failed before the method was called. The last attempt is
+   *     then repeated
    */
-  private Verdict verdict(Received message, Throwable thrown, boolean committed) {
+  private Verdict verdict(Received message, Throwable thrown, boolean committed, boolean outage) {
     Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);
     ListenerRetryPolicy listenerRetryPolicy = listenerConfig.listenerRetryPolicy();
     int attempt = listenerRetryPolicy.number(message);
-    NextStep wanted = decide(message, attempt, failure, committed);
+    NextStep wanted = decide(message, attempt, failure, committed, outage);
     boolean done =
         committed
             ? wanted == NextStep.DEAD_LETTER
@@ -192,19 +197,22 @@ final class ListenerInvoker {
       case DONE -> Verdict.done();
       case DEAD_LETTER -> Verdict.deadLetter();
       case RETRY ->
-          listenerRetryPolicy
-              .backOffAfter(attempt, listenerConfig.deliveryMode().ordered())
-              .map(Verdict::retryAfter)
-              .orElseGet(Verdict::retry);
+          attempt >= listenerRetryPolicy.maxAttempts()
+              ? Verdict.postpone(OUTAGE_PAUSE)
+              : listenerRetryPolicy
+                  .backOffAfter(attempt, listenerConfig.deliveryMode().ordered())
+                  .map(Verdict::retryAfter)
+                  .orElseGet(Verdict::retry);
     };
   }
 
-  private NextStep decide(Received message, int attempt, Exception failure, boolean committed) {
+  private NextStep decide(
+      Received message, int attempt, Exception failure, boolean committed, boolean outage) {
     if (listenerConfig.deliveryMode().broadcast()) {
       return NextStep.DONE;
     }
-    boolean last = attempt >= listenerConfig.listenerRetryPolicy().maxAttempts();
-    NextStep defaultStep = committed ? NextStep.DONE : stepAfterRollback(last, failure);
+    boolean last = !outage && attempt >= listenerConfig.listenerRetryPolicy().maxAttempts();
+    NextStep defaultStep = committed ? NextStep.DONE : stepAfterRollback(last, outage, failure);
     try {
       NextStep wanted =
           collaborators
@@ -230,8 +238,8 @@ final class ListenerInvoker {
     }
   }
 
-  private NextStep stepAfterRollback(boolean last, Exception failure) {
+  private NextStep stepAfterRollback(boolean last, boolean outage, Exception failure) {
     boolean dead = last || !listenerConfig.listenerRetryPolicy().isRetriable(failure);
-    return dead ? NextStep.DEAD_LETTER : NextStep.RETRY;
+    return dead && !outage ? NextStep.DEAD_LETTER : NextStep.RETRY;
   }
 }

@@ -110,7 +110,11 @@ public final class OnceInDatabase {
             return result;
           })
           .orElse(null);
+    } catch (SQLException e) {
+      attempt.onTransactionFailure(e);
+      throw e;
     } catch (RuntimeException e) {
+      attempt.onTransactionFailure(e);
       if (watch.isInDoubt() && areProcessed(group, messages, e)) {
         attempt.markCommitted();
       }

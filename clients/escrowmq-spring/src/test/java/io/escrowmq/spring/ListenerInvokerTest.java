@@ -7,9 +7,13 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
+import io.escrowmq.tables.SqlErrors;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +38,17 @@ import org.springframework.util.ReflectionUtils;
 /** A message whose last attempt fails has either its effect or a dead letter, never both. */
 class ListenerInvokerTest {
 
+  private final List<String> faultyCalls = new ArrayList<>();
+  private SQLException nextFault;
   private final DataSource source =
-      new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+      new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1") {
+        @Override
+        public Connection getConnection() throws SQLException {
+          SQLException fault = nextFault;
+          nextFault = null;
+          return fault == null ? super.getConnection() : failing(super.getConnection(), fault);
+        }
+      };
   private final JdbcTemplate sql = new JdbcTemplate(source);
   private final FaultyManager manager = new FaultyManager(source);
   private final List<ReceiveInterceptor> interceptors = new ArrayList<>();
@@ -87,6 +100,20 @@ class ListenerInvokerTest {
             throw new IllegalStateException("the mail server is down");
           }
         });
+  }
+
+  private Connection failing(Connection real, SQLException fault) {
+    return (Connection)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (self, method, arguments) -> {
+              faultyCalls.add(method.getName());
+              if (method.getName().equals("prepareStatement")) {
+                throw fault;
+              }
+              return method.invoke(real, arguments);
+            });
   }
 
   private ListenerInvoker invoker() {
@@ -202,5 +229,30 @@ class ListenerInvokerTest {
     assertThat(
             new OnceInDatabase(new BusinessDatabase(needsTenant), manager).trouble().orElseThrow())
         .contains("no tenant is selected");
+  }
+
+  @Test
+  void aFormerPrimaryIsEvictedAndCausesNoDeadLetter() {
+    nextFault = SqlErrors.readOnly();
+
+    assertFailsWith(Verdict.postpone(Duration.ofSeconds(5)), 0);
+    assertThat(faultyCalls).containsSubsequence("rollback", "abort", "close");
+  }
+
+  @Test
+  void anUnknownErrorOfTheInboxCausesNoDeadLetter() {
+    nextFault = new SQLException("the disk is full", "HY000", 1105);
+
+    assertFailsWith(Verdict.postpone(Duration.ofSeconds(5)), 0);
+    assertThat(faultyCalls).doesNotContain("abort");
+  }
+
+  @Test
+  void invalidDataAndSqlErrorsOfTheMethodCauseADeadLetter() {
+    nextFault = new SQLException("invalid byte sequence", "22021");
+    assertFailsWith(Verdict.deadLetter(), 0);
+
+    inMethod = () -> sql.execute("delete from absent");
+    assertFailsWith(Verdict.deadLetter(), 0);
   }
 }

@@ -39,17 +39,21 @@ final class SwitchoverCampaignIT {
     Optional<Path> programs = ReplicatedPostgres.programs();
     assumeInstalled(programs.isPresent(), "Debian's package postgresql");
     try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get(), false)) {
-      run("postgres", database.url(), servers, round -> {
-        if (round > 1) {
-          database.addStandby();
-        }
-        // With a period of three rounds, both hosts of the URL meet both procedures.
-        if (round % 3 == 0) {
-          database.switchOver();
-        } else {
-          database.switchOverKeepingSessions();
-        }
-      });
+      run(
+          "postgres",
+          database.url(),
+          servers,
+          round -> {
+            if (round > 1) {
+              database.addStandby();
+            }
+            // With a period of three rounds, both hosts of the URL meet both procedures.
+            if (round % 3 == 0) {
+              database.switchOver();
+            } else {
+              database.switchOverKeepingSessions();
+            }
+          });
     }
   }
 
@@ -69,18 +73,21 @@ final class SwitchoverCampaignIT {
     Assumptions.assumeTrue(installed, "needs " + program);
   }
 
-  private static void run(String product, String url, int count, Switchover switchover) throws Exception {
+  private static void run(String product, String url, int count, Switchover switchover)
+      throws Exception {
     String name = "switchover-" + product + (count == 1 ? "" : "-shards");
     List<ServerProcess> servers = new ArrayList<>();
     try {
       while (servers.size() < count) {
         List<String> settings =
-            new ArrayList<>(List.of("--escrowmq.storage.type=jdbc", "--escrowmq.storage.jdbc.url=" + url));
+            new ArrayList<>(
+                List.of("--escrowmq.storage.type=jdbc", "--escrowmq.storage.jdbc.url=" + url));
         if (count > 1) {
           settings.add("--escrowmq.cluster.shards=" + count);
           settings.add("--escrowmq.cluster.server-name=server-" + servers.size());
         }
-        servers.add(ServerProcess.start(ServerProcess.newFolder(name), settings.toArray(String[]::new)));
+        servers.add(
+            ServerProcess.start(ServerProcess.newFolder(name), settings.toArray(String[]::new)));
       }
       if (count > 1) {
         ClusterServers.awaitShared(servers.getFirst(), servers.getLast());
@@ -91,19 +98,24 @@ final class SwitchoverCampaignIT {
     }
   }
 
-  private static void runRounds(String name, List<ServerProcess> servers, Switchover switchover) throws Exception {
+  private static void runRounds(String name, List<ServerProcess> servers, Switchover switchover)
+      throws Exception {
     String topic = "{\"name\":\"" + SwitchoverLoad.TOPIC + "\",\"queues\":2}";
-    assertThat(servers.getFirst().request("POST", "/api/v1/topics", topic)).contains(SwitchoverLoad.TOPIC);
+    assertThat(servers.getFirst().request("POST", "/api/v1/topics", topic))
+        .contains(SwitchoverLoad.TOPIC);
     List<Duration> resumeTimes = new ArrayList<>();
     try (SwitchoverLoad load =
-        new SwitchoverLoad(servers.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";")))) {
+        new SwitchoverLoad(
+            servers.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";")))) {
       load.awaitSends(servers.size());
       for (int round = 1; round <= ROUNDS; round++) {
         switchover.run(round);
         long switchedNanos = System.nanoTime();
         load.awaitSends(servers.size());
         resumeTimes.add(Duration.ofNanos(System.nanoTime() - switchedNanos));
-        System.out.printf("%s, round %d: sends resumed on every broker after %d ms%n", name, round, resumeTimes.getLast().toMillis());
+        System.out.printf(
+            "%s, round %d: sends resumed on every broker after %d ms%n",
+            name, round, resumeTimes.getLast().toMillis());
         // The next round would make the former primary current again, and hide stale reads.
         load.awaitDelayedMessages();
       }

@@ -52,14 +52,18 @@ final class SwitchoverLoad implements AutoCloseable {
 
   SwitchoverLoad(String nameServers) {
     client = EscrowClient.at(nameServers).start();
-    transactions = client.transactions("payers", key -> outcomes.getOrDefault(key, Outcome.UNKNOWN));
+    transactions =
+        client.transactions("payers", key -> outcomes.getOrDefault(key, Outcome.UNKNOWN));
     client.listen(Listening.to(TOPIC, "ledger").byQueue(), it -> received.add(it.text()));
-    senders = Arrays.stream(Kind.values()).map(kind -> Thread.ofVirtual().start(() -> sendAll(kind))).toList();
+    senders =
+        Arrays.stream(Kind.values())
+            .map(kind -> Thread.ofVirtual().start(() -> sendAll(kind)))
+            .toList();
   }
 
   private void sendAll(Kind kind) {
     for (int number = 0; sending; number++) {
-      String key = kind + "-" + number;
+      String key = TOPIC + "-" + kind + "-" + number;
       Outgoing message = Outgoing.to(TOPIC, key);
       long startNanos = System.nanoTime();
       try {
@@ -97,7 +101,11 @@ final class SwitchoverLoad implements AutoCloseable {
     long sinceNanos = System.nanoTime();
     await("sends of every kind and to every broker")
         .until(
-            () -> lastSendNanos.entrySet().stream().filter(it -> it.getValue() - sinceNanos > 0).map(Map.Entry::getKey).toList(),
+            () ->
+                lastSendNanos.entrySet().stream()
+                    .filter(it -> it.getValue() - sinceNanos > 0)
+                    .map(Map.Entry::getKey)
+                    .toList(),
             resumed -> resumed.size() == Kind.values().length + brokers);
   }
 
@@ -106,13 +114,16 @@ final class SwitchoverLoad implements AutoCloseable {
     awaitReceived(keysOf(Kind.DELAYED));
   }
 
-  /** Verifies the arrival of all acknowledged messages and of no rolled-back one; returns a summary. */
+  /**
+   * Verifies the arrival of all acknowledged messages and of no rolled-back one; returns a summary.
+   */
   String stopAndRecount() throws InterruptedException {
     sending = false;
     for (Thread sender : senders) {
       sender.join();
     }
-    await("the decision of all transactions").until(() -> transactions.undecidedKeys(""), Set::isEmpty);
+    await("the decision of all transactions")
+        .until(() -> transactions.undecidedKeys(TOPIC), Set::isEmpty);
     Map<Kind, Integer> counts = new TreeMap<>();
     for (Kind kind : Kind.values()) {
       counts.put(kind, keysOf(kind).size());
@@ -120,8 +131,15 @@ final class SwitchoverLoad implements AutoCloseable {
         awaitReceived(keysOf(kind));
       }
     }
-    assertThat(received).filteredOn(key -> outcomes.get(key) == Outcome.ROLLBACK).as("rolled-back messages that arrived").isEmpty();
-    return "acknowledged " + counts + ", none is missing, no rolled-back one arrived; " + failures + " calls failed";
+    assertThat(received)
+        .filteredOn(key -> outcomes.get(key) == Outcome.ROLLBACK)
+        .as("rolled-back messages that arrived")
+        .isEmpty();
+    return "acknowledged "
+        + counts
+        + ", none is missing, no rolled-back one arrived; "
+        + failures
+        + " calls failed";
   }
 
   private List<String> keysOf(Kind kind) {
@@ -130,7 +148,9 @@ final class SwitchoverLoad implements AutoCloseable {
 
   private void awaitReceived(List<String> keys) {
     await("the acknowledged messages that are missing")
-        .until(() -> keys.stream().filter(key -> !received.contains(key)).limit(20).toList(), List::isEmpty);
+        .until(
+            () -> keys.stream().filter(key -> !received.contains(key)).limit(20).toList(),
+            List::isEmpty);
   }
 
   private static ConditionFactory await(String subject) {
