@@ -397,6 +397,30 @@ class IntakeIT {
   }
 
   @Test
+  void aRowThatFailsWithAnUnknownErrorIsKeptAndBlocksOnlyItsKey() throws Exception {
+    String bank = bank();
+    try (IntakeFixture node = IntakeFixture.beside(directory, bank, settings -> settings)) {
+      execute(
+          bank,
+          """
+          create function fail() returns trigger language plpgsql as $$ begin raise 'trouble'; end $$;
+          create trigger fail before insert on %s_mq.mq_message
+            for each row when (new.body = 'poison') execute function fail();
+          select escrowmq_send('mixed', 'before');
+          select escrowmq_send('mixed', 'poison', ordering_key => 'k');
+          select escrowmq_send('mixed', 'same key', ordering_key => 'k');
+          select escrowmq_send('mixed', 'after');
+          """
+              .formatted(IntakeFixture.schemaOf(bank)));
+      await()
+          .atMost(SOON)
+          .untilAsserted(
+              () -> assertThat(node.texts("mixed")).containsExactlyInAnyOrder("before", "after"));
+      assertThat(query(bank, "select count(*) from escrow_intake")).isEqualTo("2");
+    }
+  }
+
+  @Test
   void everyRowIsMovedOnceWhileServersComeAndGo() throws Exception {
     String bank = bank();
     Thread writer =

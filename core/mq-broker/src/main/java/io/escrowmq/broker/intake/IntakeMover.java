@@ -234,10 +234,7 @@ public final class IntakeMover implements Runnable {
       return;
     }
     lastActiveNs = nowNs;
-    List<PlannedRow> plannedRows = plan(rows);
-    if (!plannedRows.isEmpty()) {
-      write(plannedRows);
-    }
+    boolean _ = write(plan(rows));
     // A commit for every one or two rows would cost more than the rows themselves, so let rows
     // accumulate unless there is a backlog.
     Duration linger = rows.size() < HIGH_RATE_ROWS ? POLL_INTERVAL : HIGH_RATE_POLL_INTERVAL;
@@ -280,26 +277,42 @@ public final class IntakeMover implements Runnable {
     return plannedRows;
   }
 
-  private void write(List<PlannedRow> plannedRows) {
+  /**
+   * Writes the rows. If the store fails this batch in particular, bisects the batch, so that a bad
+   * row does not block the others. Stops after the first stored part and returns true, because a
+   * {@link RelayedIntake} accepts only one batch for each poll.
+   */
+  private boolean write(List<PlannedRow> plannedRows) {
+    if (plannedRows.isEmpty()) {
+      return false;
+    }
     try {
       send(plannedRows);
+      return true;
     } catch (BrokerException e) {
-      boolean refused = e.code() == ErrorCode.INTERNAL || e.code().kind() == ErrorCode.Kind.USER;
-      if (!refused) {
+      if (!isBatchSpecific(e)) {
         throw e;
       }
-      if (plannedRows.size() > 1) {
-        // One of the rows caused the failure. Write the rows individually, so that the bad row does
-        // not block the others.
-        plannedRows.stream()
-            .filter(one -> isEligible(one.row()))
-            .forEach(one -> write(List.of(one)));
-      } else if (e.getCause() instanceof StorageException.TooLarge) {
+      int size = plannedRows.size();
+      if (size > 1) {
+        return write(plannedRows.subList(0, size / 2))
+            || write(
+                plannedRows.stream().skip(size / 2).filter(one -> isEligible(one.row())).toList());
+      }
+      if (e.getCause() instanceof StorageException.TooLarge) {
         reject(plannedRows.getFirst().row(), e.describe());
       } else {
         postpone(plannedRows.getFirst().row(), e);
       }
+      return false;
     }
+  }
+
+  private static boolean isBatchSpecific(BrokerException failure) {
+    return failure.code() == ErrorCode.INTERNAL
+        || failure.code().kind() == ErrorCode.Kind.USER
+        || (failure.getCause() instanceof StorageException.Overloaded cause
+            && cause.isBatchSpecific());
   }
 
   private void send(List<PlannedRow> plannedRows) {

@@ -80,6 +80,7 @@ class CommitDurabilityIT {
   private CommitDurability postgres(String more) throws SQLException {
     SqlDialect dialect = new PostgresDialect();
     try (Handle handle = Jdbi.open(PostgresServer.urlFor(directory) + more)) {
+      new PostgresDriver().overrideDefaults(handle.getConnection());
       dialect.prepareWriter(handle);
       return CommitDurability.of(dialect, handle);
     }
