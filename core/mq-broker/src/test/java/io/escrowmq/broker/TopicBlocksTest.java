@@ -7,6 +7,7 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.groups.GroupStatus;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
@@ -38,6 +39,24 @@ final class TopicBlocksTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  @Test
+  void aConversionWarnsOfKeysInRemovedQueues() {
+    TopicConfig compacted =
+        new TopicConfig("t", 1, 1, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
+    TopicChanges changes = fixture.broker.topics().changes();
+    fixture.topic("t", 1);
+    send("a", "old");
+    assertThat(changes.previewUpdate(compacted, TopicChanges.RemovedQueues.DRAIN).note()).isEmpty();
+
+    fixture.topic("t", 2);
+    fixture.send(Requests.to("t").queue(1).property("KEYS", "a").body("new"));
+    changes.update(TopicConfig.of("t", 1), TopicChanges.RemovedQueues.HIDE, 1);
+
+    assertThat(
+            changes.previewUpdate(compacted, TopicChanges.RemovedQueues.DRAIN).note().orElseThrow())
+        .contains("several queues");
   }
 
   @Test

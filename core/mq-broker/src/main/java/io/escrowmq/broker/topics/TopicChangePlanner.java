@@ -65,11 +65,17 @@ final class TopicChangePlanner {
     Optional<String> note = Optional.empty();
     if (changesCompactionKey(before, after)) {
       requireKeysInPlace(before, after);
-      note = Optional.of(CONVERSION_NOTE).filter(_ -> before.readQueues() > 1);
+      note = Optional.of(CONVERSION_NOTE).filter(_ -> hasUsedSeveralQueues(before));
     }
     return removesQueues(before, after)
         ? removeQueues(before, after, removed)
         : new Effect(false, after, Loss.NONE, note, Optional.empty());
+  }
+
+  /** A removed queue counts too, because it may have the newest value of a key. */
+  private boolean hasUsedSeveralQueues(TopicConfig topic) {
+    return topic.readQueues() > 1
+        || StoredQueues.of(storage.log(), topic.name()).stream().anyMatch(it -> it.queue() > 0);
   }
 
   private Effect removeQueues(TopicConfig before, TopicConfig after, RemovedQueues removed) {

@@ -74,6 +74,7 @@ final class DeniedTopicTest {
           "RetentionReport.diskSpace",
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
+          "RetentionReport.topicsWithSplitKeys",
           "RetentionReport.unseen",
           "Routes.brokers",
           "Routes.shardCount",
