@@ -154,7 +154,8 @@ public final class CompiledScript {
             .toList(),
         report.loadedTopics(),
         report.versionedTopics(),
-        report.replacedJoins());
+        report.replacedJoins(),
+        report.partialOperands());
   }
 
   /** Returns the stores that never delete a key. */

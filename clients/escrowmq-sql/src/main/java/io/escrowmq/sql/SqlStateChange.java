@@ -12,13 +12,16 @@ import java.util.List;
  *     message
  * @param versionedTopics the topics of the tables of all temporal joins
  * @param replacedJoins the removed joins with tables whose work a new join may take over
+ * @param partialOperands the added aggregates, which are NULL in existing groups, on which a filter
+ *     or another value depends
  */
 public record SqlStateChange(
     List<String> conflicts,
     List<EmptyStep> emptySteps,
     List<String> loadedTopics,
     List<String> versionedTopics,
-    List<String> replacedJoins) {
+    List<String> replacedJoins,
+    List<String> partialOperands) {
   /** A step without state, through which the rows of an input topic reach an output topic. */
   public record EmptyStep(String name, String input, String output) {}
 }

@@ -121,6 +121,22 @@ class ContinuedStateTest {
   }
 
   @Test
+  void reportsAnAddedAggregateOnWhichOtherResultsDepend() {
+    String sums =
+        "SELECT SUM(n) AS s FROM TUMBLE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' MINUTE) GROUP BY window_start, window_end";
+    signatures = compile(sums).stateSignatures();
+    for (String query :
+        List.of(sums + " HAVING COUNT(*) > 1", sums.replace("SUM", "COUNT(*) + SUM"))) {
+      assertThat(compile(query).stateChange().partialOperands()).containsExactly("COUNT()");
+    }
+    assertThat(
+            compile(sums.replace("SUM", "ROUND(AVG(n), 2) AS mean, SUM"))
+                .stateChange()
+                .partialOperands())
+        .isEmpty();
+  }
+
+  @Test
   void anAddedAggregateIsNullInOpenWindows() {
     String query =
         "SELECT SUM(n) AS s FROM HOP(TABLE a, DESCRIPTOR(ts), INTERVAL '10' SECOND, INTERVAL '20' SECOND) GROUP BY window_start, window_end";

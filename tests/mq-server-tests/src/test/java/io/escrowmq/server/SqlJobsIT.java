@@ -12,6 +12,9 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Streams;
@@ -515,6 +518,50 @@ final class SqlJobsIT {
     SqlTestServer.eventually(
         () -> assertThat(server.get("/api/v1/overview")).contains("JOB_LATE_ROWS"));
     server.admin("sql stop meter");
+  }
+
+  @Test
+  void aDefectiveScriptIsRefusedButAStoredOneRunsWithAFinding() {
+    String script =
+        """
+        CREATE TABLE legs (a TIMESTAMP(3), b TIMESTAMP(3), WATERMARK FOR a AS a);
+        CREATE TABLE ends (a TIMESTAMP(3), b TIMESTAMP(3), WATERMARK FOR b AS b) WITH ('topic' = 'legs');
+        INSERT INTO stops SELECT COUNT(*) AS n FROM TUMBLE(TABLE legs, DESCRIPTOR(a), INTERVAL '1' MINUTE) GROUP BY window_start, window_end;
+        INSERT INTO arrivals SELECT 1 AS n FROM ends;
+        """;
+    assertThat(server.mq(ADMIN, "sql apply trips -e", script))
+        .startsWith("2 ")
+        .contains("WATERMARK");
+
+    // The job is stored without the planner, as by a release that lacks the check.
+    JobPlan plan =
+        new JobPlan(
+            List.of("legs"), List.of("stops", "arrivals", "trips-late"), List.of(), Map.of());
+    server.send("legs", "{'a':'2024-01-01T00:00Z','b':'2024-01-01T00:01Z'}");
+    server
+        .server()
+        .node()
+        .broker()
+        .operations()
+        .jobs()
+        .put(
+            new StoredJob(
+                "trips",
+                1,
+                script,
+                ADMIN,
+                0,
+                "oldest",
+                0,
+                plan,
+                List.of(),
+                List.of(),
+                JobControl.ACTIVE));
+    server.awaitBodies("arrivals", "{'n':1}");
+    SqlTestServer.eventually(
+        () -> assertThat(server.get("/api/v1/overview")).contains("JOB_DEFECT"));
+    assertThat(server.admin("sql show trips")).containsPattern("defect: .*WATERMARK");
+    server.admin("sql stop trips");
   }
 
   @Test

@@ -8,7 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexNode;
 
 /**
  * Collects what a version of a script needs beyond the state of the previous version. Not
@@ -26,6 +29,13 @@ public final class StateChangeReport {
   private final Set<Flow> flows = new LinkedHashSet<>();
   private final List<String> warnings = new ArrayList<>();
 
+  /**
+   * The step of each added aggregate that the current query can read, by the aggregate's origin.
+   */
+  private final Map<String, String> addedAggregates = new LinkedHashMap<>();
+
+  private final Set<String> partialOperands = new LinkedHashSet<>();
+
   /** The rows of an input topic reach an output topic through the named view, table or step. */
   public record Flow(String name, String input, String output) {}
 
@@ -33,8 +43,29 @@ public final class StateChangeReport {
     this.stored = stored;
   }
 
-  void addStep(String name, String owner) {
+  void addStep(String name, String owner, String signature) {
     owners.put(name, owner);
+    addedAggregates.keySet().stream()
+        .filter(it -> signature.contains("(" + it + ")"))
+        .forEach(partialOperands::add);
+  }
+
+  /**
+   * Records the added aggregates whose NULL an expression would hide, or spread to other values.
+   */
+  void addExpression(RexNode expression, List<RelationColumn> columns) {
+    if (expression instanceof RexCall call) {
+      if (Set.of("CAST", "ROUND").contains(call.getOperator().getName())) {
+        addExpression(call.getOperands().get(0), columns);
+      } else {
+        for (String aggregate : addedAggregates.keySet()) {
+          if (RelOptUtil.InputFinder.bits(call).asList().stream()
+              .anyMatch(it -> columns.get(it).origin().contains(aggregate))) {
+            partialOperands.add(aggregate);
+          }
+        }
+      }
+    }
   }
 
   void addTemporalJoin(String step, String topic, boolean hasNewColumns) {
@@ -59,14 +90,16 @@ public final class StateChangeReport {
   }
 
   void addAggregate(String step, String aggregate) {
+    addedAggregates.put(aggregate, step);
     warnings.add(
-        "the added aggregate %s of step %s is NULL in the groups and open windows that exist already, because their earlier rows are not stored; a reset computes it for all groups"
+        "the added aggregate %s of step %s is NULL in the groups and open windows that exist already, because their earlier rows are not stored; only a reset computes the aggregate for all groups, or removes it again"
             .formatted(aggregate, step));
   }
 
   /** Records an INSERT. */
   public void addQuery(TableDefinition output, RelNode query) {
     trace(output.name(), query, output.topic(), new LinkedHashMap<>());
+    addedAggregates.values().removeIf(step -> output.name().equals(owners.get(step)));
   }
 
   private Set<String> trace(
@@ -115,6 +148,10 @@ public final class StateChangeReport {
 
   public List<String> versionedTopics() {
     return List.copyOf(versionedTopics);
+  }
+
+  public List<String> partialOperands() {
+    return List.copyOf(partialOperands);
   }
 
   public List<String> warnings() {

@@ -88,7 +88,7 @@ public final class StateRegistry {
             signature,
             signature,
             SignatureFormatter.shorten(lineage.toString())));
-    report.addStep(name, owner);
+    report.addStep(name, owner, signature);
     unscaled.add(name);
     return name;
   }

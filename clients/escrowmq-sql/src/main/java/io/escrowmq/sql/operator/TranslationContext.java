@@ -217,6 +217,7 @@ public final class TranslationContext {
   }
 
   String origin(RexNode expression, List<RelationColumn> columns) {
+    state.report().addExpression(expression, columns);
     return SignatureFormatter.of(expression, columns, expressions);
   }
 

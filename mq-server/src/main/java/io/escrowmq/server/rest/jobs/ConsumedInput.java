@@ -52,6 +52,12 @@ final class ConsumedInput {
                 describe(it)
                     + ", but its results would continue or replace the earlier results of "
                     + it.output()));
+    for (String aggregate : planned.partialOperands()) {
+      gaps.add(
+          "a filter or another value depends on the added aggregate "
+              + aggregate
+              + ", which is NULL in the groups that exist already");
+    }
     if (hasWaitingEvents()) {
       gaps.addAll(replacedJoins(planned));
     }

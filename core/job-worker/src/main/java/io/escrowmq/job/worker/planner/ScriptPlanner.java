@@ -155,7 +155,8 @@ public final class ScriptPlanner {
             .toList(),
         change.loadedTopics(),
         change.versionedTopics(),
-        change.replacedJoins());
+        change.replacedJoins(),
+        change.partialOperands());
   }
 
   private static JobDelivery delivery(SqlOutput output) {
