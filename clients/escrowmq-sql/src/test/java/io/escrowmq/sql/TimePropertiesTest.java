@@ -99,6 +99,23 @@ class TimePropertiesTest {
   }
 
   @Test
+  void aListFollowsTheSameRuleButMayCollectTotals() {
+    String query = expand("SELECT LISTAGG(k, '-') AS v FROM %s GROUP BY $W");
+    assertThat(
+            TimedQueryRun.of(VIEWS, query.formatted("firsts"))
+                .send("a", "z 1 3", "x 2 1", "y 3 2")
+                .finalResults())
+        .containsExactly("x-y-z");
+    assertThat(
+            TimedQueryRun.compile(VIEWS, query.formatted(expand("(SELECT DISTINCT k, $W FROM w)")))
+                .defects())
+        .hasSize(1);
+    CompiledScript ofTotals = TimedQueryRun.compile(VIEWS, query.formatted("totals"));
+    assertThat(ofTotals.defects()).isEmpty();
+    assertThat(ofTotals.warnings()).anyMatch(it -> it.contains("LISTAGG reads"));
+  }
+
+  @Test
   void aRankingByOneBoundGetsAWarning() {
     CompiledScript script =
         TimedQueryRun.compile(
