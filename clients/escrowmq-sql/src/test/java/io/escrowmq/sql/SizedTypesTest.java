@@ -82,6 +82,8 @@ class SizedTypesTest {
           SELECT MIN(ts) x FROM TUMBLE(TABLE e, DESCRIPTOR(ts), INTERVAL '1' SECOND) GROUP BY window_start, window_end => 1970-01-01T00:00:00.999998Z 1970-01-01T00:00:01Z
           SELECT id x FROM e QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY ts) = 1 => a
           SELECT LISTAGG(id, '') OVER (ORDER BY ts ROWS 1 PRECEDING) x FROM e => a ab bc
+          SELECT FIRST_VALUE(id) || LAST_VALUE(id) || LISTAGG(id) x FROM TUMBLE(TABLE e, DESCRIPTOR(ts), INTERVAL '1' SECOND) GROUP BY window_start, window_end => aba,b ccc
+          SELECT LISTAGG(id, '') x FROM e => b ab abc
           SELECT p.id || q.id x FROM e p JOIN e q ON p.k = q.k AND q.ts > p.ts AND q.ts < p.ts + INTERVAL '0.001' SECOND => ab ac bc
           SELECT id x FROM (SELECT id, CAST(ts AS TIMESTAMP(3)) u FROM e UNION ALL SELECT id, ts FROM e) WHERE u > '1970-01-01T00:00:00.999998Z' => b c c
           """)
@@ -98,7 +100,6 @@ class SizedTypesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "SELECT k, LAST_VALUE(id) x FROM e GROUP BY k",
         "SELECT COUNT(*) OVER (ORDER BY ts) x FROM e",
         "SELECT COUNT(*) x FROM SESSION(TABLE e, DESCRIPTOR(ts), INTERVAL '1' SECOND) GROUP BY window_start, window_end",
         "SELECT id FROM e JOIN r FOR SYSTEM_TIME AS OF e.ts ON e.k = r.k",
@@ -110,7 +111,22 @@ class SizedTypesTest {
   }
 
   @Test
+  void paddingIsPartOfAStateSignature() {
+    assertThat(
+            Sql.compile(
+                    "job",
+                    TABLE + "INSERT INTO o SELECT DISTINCT CAST(c AS CHAR(5)) x FROM t",
+                    List.of())
+                .stateSignatures()
+                .get("o-distinct"))
+        .contains("AS CHAR(5)");
+  }
+
+  @Test
   void nothingIsCutOffImplicitly() {
+    assertThatThrownBy(
+            () -> ScriptRun.of(EVENTS + "WITH v AS (SELECT id FROM e) SELECT LISTAGG(id) x FROM v"))
+        .hasMessageContaining("lacks the WATERMARK column");
     EVALUATOR.assertResult("c", "{\"c\":\"EURO\"}", "error: longer than 3");
     assertThatThrownBy(() ->
             ScriptRun.of(
@@ -145,8 +161,7 @@ class SizedTypesTest {
             INSERT INTO o SELECT same(ts), COUNT(*), MAX(coarse) FROM t GROUP BY same(ts);
             """,
             SqlFunction.of("same", List.of("TIMESTAMP(6)"), "TIMESTAMP(6)", it -> it.get(0)));
-    List.of("1.001", "1", "1.0019")
-        .forEach(it -> run.send("t", "{'coarse':'2500','ts':" + it + "}"));
+    List.of("1.001", "1", "1.0019").forEach(it -> run.send("t", "{'coarse':2500,'ts':" + it + "}"));
     assertThat(run.read("o"))
         .containsExactlyInAnyOrder(
             "{'ts':0.001001,'n':1,'coarse':2}",

@@ -100,9 +100,9 @@ class VarianceAndListAggTest {
             HexFormat.of()
                 .formatHex(
                     RowFormat.INSTANCE.encode(
-                        Row.of(list.add(null, "a", 1), variance.add(null, 0.5, 1)))))
+                        Row.of(list.add(null, "a", 1L), variance.add(null, 0.5, 1L)))))
         .isEqualTo("0204" + "09020806020206026106022c" + "08060202030a02033204");
-    assertThatThrownBy(() -> list.add(Collections.nCopies(1_000, Row.of(1L, "a", ",")), "a", 1))
+    assertThatThrownBy(() -> list.add(Collections.nCopies(1_000, Row.of(1L, "a", ",")), "a", 1L))
         .hasMessageContaining("more than 1000 values");
   }
 

@@ -11,6 +11,7 @@ import io.escrowmq.sql.script.ScriptPosition;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.type.RelDataType;
@@ -27,6 +28,10 @@ public final class AggregateFunction {
   /** The aggregates that order their values by event time. */
   public static final Set<SqlKind> TIME_ORDERED =
       Set.of(SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE, SqlKind.LISTAGG);
+
+  /** Orders the accumulators that begin with an event time. */
+  static final Comparator<Row> BY_TIME =
+      Comparator.comparing(it -> requireNonNull(it.get(0)), SqlValues::compare);
 
   private static final Set<SqlKind> SUMMING = Set.of(SqlKind.COUNT, SqlKind.SUM, SqlKind.AVG);
   private static final Set<SqlKind> SELECTING =
@@ -80,7 +85,8 @@ public final class AggregateFunction {
     return distinct && kind != SqlKind.LISTAGG;
   }
 
-  public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
+  /** Adds a value, whose event time is a {@linkplain ValueKind#TIMESTAMP TIMESTAMP value}. */
+  public @Nullable Object add(@Nullable Object state, @Nullable Object value, Object time) {
     // Reject a value that is too large for the average's type now, so that the input row fails. The
     // overflow would otherwise occur when the window closes, where no row can be skipped or made a
     // dead letter.
@@ -91,16 +97,16 @@ public final class AggregateFunction {
     }
     return value == null
         ? state
-        : merge(state, collectsValues() ? List.of(value) : single(value, timeMs));
+        : merge(state, collectsValues() ? List.of(value) : single(value, time));
   }
 
-  private Object single(Object value, long timeMs) {
+  private Object single(Object value, Object time) {
     return switch (kind) {
       case COUNT -> 1L;
       case AVG -> Row.of(1L, value instanceof Long integer ? BigDecimal.valueOf(integer) : value);
-      case FIRST_VALUE, LAST_VALUE -> Row.of(timeMs, value);
+      case FIRST_VALUE, LAST_VALUE -> Row.of(time, value);
       case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP -> VarianceAccumulator.of(value);
-      case LISTAGG -> ListAccumulator.of(value, timeMs, position);
+      case LISTAGG -> ListAccumulator.of(value, time, position);
       default -> value;
     };
   }
@@ -120,8 +126,8 @@ public final class AggregateFunction {
     return switch (kind) {
       case MIN -> SqlValues.compare(earlier, later) <= 0 ? earlier : later;
       case MAX -> SqlValues.compare(earlier, later) >= 0 ? earlier : later;
-      case FIRST_VALUE -> head(earlier) <= head(later) ? earlier : later;
-      case LAST_VALUE -> head(earlier) > head(later) ? earlier : later;
+      case FIRST_VALUE -> BY_TIME.compare((Row) earlier, (Row) later) <= 0 ? earlier : later;
+      case LAST_VALUE -> BY_TIME.compare((Row) earlier, (Row) later) > 0 ? earlier : later;
       case AVG -> Row.of(head(earlier) + head(later), sum(payload(earlier), payload(later)));
       case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP ->
           VarianceAccumulator.merge((Row) earlier, (Row) later, kind, type);
@@ -130,10 +136,7 @@ public final class AggregateFunction {
     };
   }
 
-  /**
-   * Returns the first element of a two-element accumulator: the count for AVG, or the event time
-   * for FIRST_VALUE and LAST_VALUE.
-   */
+  /** Returns the count in the accumulator of AVG. */
   private static long head(Object pair) {
     return ((Row) pair).getLong(0);
   }
@@ -182,7 +185,7 @@ public final class AggregateFunction {
       Object total =
           collectsValues()
               ? ((List<?>) state)
-                  .stream().map(it -> single(it, 0)).reduce(this::combine).orElseThrow()
+                  .stream().map(it -> single(it, 0L)).reduce(this::combine).orElseThrow()
               : state;
       return switch (kind) {
         case AVG -> average(payload(total), head(total));

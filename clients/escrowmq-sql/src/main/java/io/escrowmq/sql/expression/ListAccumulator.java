@@ -6,7 +6,6 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,10 +28,9 @@ final class ListAccumulator {
   private ListAccumulator() {}
 
   /** Takes a string, or a row of a string and its separator. */
-  static List<Row> of(Object arguments, long timeMs, ScriptPosition position) {
+  static List<Row> of(Object arguments, Object time, ScriptPosition position) {
     return bounded(
-        List.of(
-            Row.of(timeMs).concat(arguments instanceof Row both ? both : Row.of(arguments, ","))),
+        List.of(Row.of(time).concat(arguments instanceof Row both ? both : Row.of(arguments, ","))),
         position);
   }
 
@@ -41,7 +39,7 @@ final class ListAccumulator {
     List<Row> entries = new ArrayList<>(earlier.size() + later.size());
     earlier.forEach(it -> entries.add((Row) it));
     later.forEach(it -> entries.add((Row) it));
-    entries.sort(Comparator.comparingLong(it -> it.getLong(0)));
+    entries.sort(AggregateFunction.BY_TIME);
     if (distinct) {
       Set<String> seen = new HashSet<>();
       entries.removeIf(it -> !seen.add(text(it, VALUE)));

@@ -1,5 +1,6 @@
 package io.escrowmq.sql.operator;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.escrowmq.sql.expression.AggregateFunction;
@@ -139,7 +140,10 @@ final class AggregateCalls {
           calls
               .get(i)
               .function()
-              .add(state.get(i), calls.get(i).value(event), event.getLong(event.size() - 1));
+              .add(
+                  state.get(i),
+                  calls.get(i).value(event),
+                  requireNonNull(event.get(event.size() - 1)));
     }
     return Row.of(next);
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.sql.operator;
 
+import static java.util.Objects.requireNonNull;
+
 import io.escrowmq.sql.expression.AggregateFunction;
 import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
@@ -15,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
@@ -26,9 +27,6 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /** Translates GROUP BY and SELECT DISTINCT, with or without windows. */
 final class AggregateTranslator implements OperatorTranslator {
-  /** The aggregates whose results depend on the order of their rows. */
-  static final Set<SqlKind> ORDER_DEPENDENT =
-      Set.of(SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE, SqlKind.LISTAGG);
 
   @Override
   public Optional<Relation> translate(
@@ -60,23 +58,21 @@ final class AggregateTranslator implements OperatorTranslator {
     private final int orderColumn;
 
     Aggregation(Aggregate aggregate, TranslationContext context) {
-      aggregate.getAggCallList().stream()
-          .map(it -> it.getAggregation().getKind())
-          .filter(AggregateFunction.TIME_ORDERED::contains)
-          .forEach(
-              it -> EventTimePrecision.requireMillis(aggregate.getInput(), it.name(), context));
+
       Optional<RelNode> deferred = DeferredWindowAssignment.inputOf(aggregate);
       ImmutableBitSet read = ImmutableBitSet.of(RelOptUtil.getAllFields(aggregate));
       List<SqlKind> ordered =
           aggregate.getAggCallList().stream()
               .map(it -> it.getAggregation().getKind())
-              .filter(ORDER_DEPENDENT::contains)
+              .filter(AggregateFunction.TIME_ORDERED::contains)
               .toList();
       RelNode rows = deferred.orElse(aggregate.getInput());
+      rows = ordered.isEmpty() ? rows : ProjectTranslator.withTimeColumns(rows);
+      boolean isFine = !ordered.isEmpty() && EventTimePrecision.isFine(rows, context);
       Relation source =
           context.appendOnly(
-              ordered.isEmpty() ? rows : ProjectTranslator.withTimeColumns(rows),
-              read,
+              rows,
+              isFine ? read.union(EventTimePrecision.candidates(rows)) : read,
               "an aggregate");
       source.requireValues(read, context.position(aggregate));
       this.context = context;
@@ -91,10 +87,12 @@ final class AggregateTranslator implements OperatorTranslator {
       kept.addAll(read.except(aggregate.getGroupSet()).asList());
       this.calls = new AggregateCalls(aggregate, source, kept, context.position(aggregate));
       this.checker = new TimePropertyChecker(source, context.position(aggregate), context);
-      this.orderColumn =
+      int original =
           ordered.isEmpty()
               ? -1
               : checker.orderColumn(group, ordered.stream().anyMatch(it -> it != SqlKind.LISTAGG));
+      this.orderColumn =
+          original < 0 && isFine ? EventTimePrecision.column(source, ordered.get(0)) : original;
     }
 
     Relation translate() {
@@ -119,7 +117,8 @@ final class AggregateTranslator implements OperatorTranslator {
           .mapWithTime(
               (row, time) ->
                   row.selectAndAppend(
-                      kept, orderColumn < 0 ? time.toEpochMilli() : row.getLong(orderColumn)),
+                      kept,
+                      orderColumn < 0 ? time.toEpochMilli() : requireNonNull(row.get(orderColumn))),
               RowFormat.INSTANCE);
     }
 

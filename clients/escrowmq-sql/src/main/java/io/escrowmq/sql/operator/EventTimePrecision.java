@@ -6,10 +6,13 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.Snapshot;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeField;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Refuses the operations that would ignore the digits of an event time after the millisecond, which
- * is the streams library's unit of time.
+ * Handles event times that are finer than a millisecond, which is the streams library's unit of
+ * time. An operation either reads the time's column or is refused.
  */
 final class EventTimePrecision {
   private EventTimePrecision() {}
@@ -24,21 +27,43 @@ final class EventTimePrecision {
     }
   }
 
+  /** Returns the columns that may hold a finer event time. */
+  static ImmutableBitSet candidates(RelNode input) {
+    return ImmutableBitSet.of(
+        input.getRowType().getFieldList().stream()
+            .filter(it -> SqlTypes.isFinerThanMillis(it.getType()))
+            .map(RelDataTypeField::getIndex)
+            .toList());
+  }
+
   /**
-   * Checks the tables that give the input its event time, for an operation that names no time
-   * column.
+   * Returns the column from which an aggregate reads a finer event time, or -1 if a step has
+   * replaced that time.
    */
-  static void requireMillis(RelNode input, String operation, TranslationContext context) {
-    RelNode node = context.expandView(input);
-    context
-        .table(node)
-        .filter(it -> it.timeColumn() >= 0)
-        .ifPresent(it -> requireMillis(it.columns().get(it.timeColumn()).type(), operation));
-    // An aggregate's results have the time of their window, and a lookup keeps the time of its
-    // event.
-    if (!(node instanceof Snapshot)
-        && !(node instanceof Aggregate aggregate && !aggregate.getAggCallList().isEmpty())) {
-      node.getInputs().forEach(it -> requireMillis(it, operation, context));
+  static int column(Relation input, SqlKind aggregate) {
+    int column = input.indexOf(RelationColumn.Role.EVENT_TIME);
+    if (column < 0) {
+      throw ScriptPosition.UNKNOWN.refuse(
+          aggregate
+              + " needs the event time's digits after the millisecond, but its input lacks the WATERMARK column; select that column in the earlier steps, and apply a window after a join");
     }
+    return SqlTypes.isFinerThanMillis(input.columns().get(column).type()) ? column : -1;
+  }
+
+  /** Whether a table that gives the input its event time has a finer WATERMARK column. */
+  static boolean isFine(RelNode input, TranslationContext context) {
+    RelNode node = context.expandView(input);
+    // An aggregate's results have the time of their window, and a lookup keeps its event's time.
+    if (node instanceof Snapshot
+        || (node instanceof Aggregate aggregate && !aggregate.getAggCallList().isEmpty())) {
+      return false;
+    }
+    return context
+            .table(node)
+            .filter(it ->
+                it.timeColumn() >= 0
+                    && SqlTypes.isFinerThanMillis(it.columns().get(it.timeColumn()).type()))
+            .isPresent()
+        || node.getInputs().stream().anyMatch(it -> isFine(it, context));
   }
 }

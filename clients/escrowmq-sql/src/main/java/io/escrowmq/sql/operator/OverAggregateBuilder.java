@@ -61,8 +61,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
                 "columns " + input.stored().signature(),
                 "grace " + relation.grace()));
     if (!isRange()
-        || calls.stream()
-            .anyMatch(it -> AggregateTranslator.ORDER_DEPENDENT.contains(it.getKind()))) {
+        || calls.stream().anyMatch(it -> AggregateFunction.TIME_ORDERED.contains(it.getKind()))) {
       input.checkOrder();
     }
     Keyed<Row, Row> rows = input.keyBy(store);

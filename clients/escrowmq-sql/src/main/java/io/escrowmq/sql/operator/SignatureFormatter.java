@@ -8,11 +8,14 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlTypes;
 import java.util.List;
 import java.util.Set;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /**
  * Formats expressions as text for state signatures. The text is stored with a job's state, so it
@@ -33,9 +36,7 @@ final class SignatureFormatter {
           + access.getField().getName();
     } else if (node instanceof RexCall call) {
       String target =
-          call.isA(Set.of(SqlKind.CAST, SqlKind.SAFE_CAST))
-              ? " AS " + SqlTypes.name(call.getType())
-              : "";
+          call.isA(Set.of(SqlKind.CAST, SqlKind.SAFE_CAST)) ? " AS " + castTarget(call) : "";
       return shorten(
           call.getOperands().stream()
               .map(it -> of(it, columns, expressions))
@@ -45,6 +46,15 @@ final class SignatureFormatter {
     return value instanceof String text
         ? "'" + text.replace("'", "''") + "'"
         : String.valueOf(value);
+  }
+
+  /** Names the length of a CHAR(n), because padding changes the values of a key. */
+  private static String castTarget(RexCall cast) {
+    RelDataType type = cast.getType();
+    return type.getSqlTypeName() == SqlTypeName.CHAR
+            && !SqlTypeUtil.equalSansNullability(type, cast.getOperands().get(0).getType())
+        ? "CHAR(" + type.getPrecision() + ")"
+        : SqlTypes.name(type);
   }
 
   /**

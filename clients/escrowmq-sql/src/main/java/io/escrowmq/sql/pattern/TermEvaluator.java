@@ -50,7 +50,7 @@ final class TermEvaluator {
               case FIRST, LAST ->
                   navigate(term, updated[i] instanceof Row kept ? kept : Row.of(), recent);
               default ->
-                  requireNonNull(aggregates.get(i)).add(updated[i], argument(term, recent), 0);
+                  requireNonNull(aggregates.get(i)).add(updated[i], argument(term, recent), 0L);
             };
       }
     }
