@@ -37,6 +37,7 @@ final class DeniedTopicTest {
           // About the user himself, his connections, and who else there is.
           "Acls.find",
           "Acls.list",
+          "Authority.allows",
           "Authority.enforced",
           "Authority.fourEyes",
           "Authority.principal",
