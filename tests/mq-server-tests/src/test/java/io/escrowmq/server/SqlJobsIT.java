@@ -439,6 +439,7 @@ final class SqlJobsIT {
 
   @Test
   @Tag("campaign")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void manyRandomChangesAreRefusedOrTheTablesEqualARecount() throws SQLException {
     changeRandomly(Long.getLong("escrowmq.seed", 1), 4, 25);
   }
