@@ -62,6 +62,8 @@ final class ArchiveMonitor {
   enum Operation {
     READ,
     UPLOAD,
+    /** An upload whose rejection delays only its own topic. */
+    TOPIC_UPLOAD,
     DELETE
   }
 
@@ -88,10 +90,14 @@ final class ArchiveMonitor {
       onOutage(operation, e);
       return false;
     }
+    onSuccess(operation);
+    return true;
+  }
+
+  void onSuccess(Operation operation) {
     if (outages.remove(operation) != null) {
       LOG.info("the archive's bucket accepts {} requests again", operation);
     }
-    return true;
   }
 
   /**
@@ -113,7 +119,7 @@ final class ArchiveMonitor {
     }
   }
 
-  private void onOutage(Operation operation, ArchiveException e) {
+  void onOutage(Operation operation, ArchiveException e) {
     failures.increment();
     if (outages.put(
             operation,
@@ -152,7 +158,7 @@ final class ArchiveMonitor {
                 .formatted(
                     rejections.size() == 1 ? "one topic" : rejections.size() + " topics",
                     rejections.getFirst().getMessage()),
-            "Release the object's legal hold, wait for the end of its lock, or allow s3:DeleteObject and s3:DeleteObjectVersion. The deletion is retried every minute.");
+            "Release the object's legal hold, wait for the end of its lock, or allow the deletion (on S3: s3:DeleteObject and s3:DeleteObjectVersion). The deletion is retried every minute.");
     if (undeletable == null) {
       LOG.warn("{}. {}", problem.detail(), problem.remedy());
     }

@@ -31,6 +31,7 @@ final class ArchiveWorker {
   private final ArchiveContext context;
   private final BacklogScanner scanner;
   private final ArchiveUploader uploader;
+  private final RejectedUploads rejected;
   private final ArchiveExpiry expiry;
   private final BucketMarker marker;
   private final Semaphore wakeUps = new Semaphore(0);
@@ -43,6 +44,7 @@ final class ArchiveWorker {
     this.context = context;
     this.scanner = scanner;
     this.uploader = new ArchiveUploader(context);
+    this.rejected = new RejectedUploads(context.monitor(), context.time());
     this.expiry = new ArchiveExpiry(context, readers);
     this.marker = context.marker();
     this.thread =
@@ -129,7 +131,7 @@ final class ArchiveWorker {
       }
     }
     List<UploadBacklog> due =
-        scanner.scan().stream().filter(it -> owner && uploader.isDue(it)).toList();
+        rejected.admit(scanner.scan().stream().filter(it -> owner && uploader.isDue(it)).toList());
     if (due.isEmpty()) {
       monitor.compressionPriority.onCaughtUp();
     }
@@ -151,13 +153,14 @@ final class ArchiveWorker {
   }
 
   private void upload(List<UploadBacklog> due) {
-    try (UploadPipeline pipeline = new UploadPipeline(uploader)) {
+    try (UploadPipeline pipeline = new UploadPipeline(uploader, rejected)) {
       List<UploadBacklog> waiting = due;
       for (int turn = 0; turn < MAX_TURNS_PER_ROUND; turn++) {
         waiting =
             waiting.stream()
                 .takeWhile(_ -> stopped.getCount() > 0 && !pipeline.hasFailed())
                 .flatMap(backlog -> submit(pipeline, backlog).stream())
+.filter(rest -> !rejected.contains(rest.topic()))
                 .toList();
       }
     }
@@ -179,6 +182,7 @@ final class ArchiveWorker {
     } catch (StorageException.Corrupt e) {
       // A damaged local message stops only its own topic, which is then reported as behind.
       logOnce(e);
+      rejected.remove(backlog.topic());
       return Optional.empty();
     }
   }

@@ -95,12 +95,15 @@ final class ObjectLocator {
     return false;
   }
 
-  /** Gives a copy the rest of the original's lock, because most tools copy only the bytes. */
+  /** Gives a copy the rest of the original's lock, because most tools copy only the bytes. The
+   * original's lock may have been removable, so a compliance lock is limited to that of a new upload. */
   private void restoreLock(String topic, ObjectRow row, StoredObject copy) {
-    ObjectLock.Mode mode = policy.lock(topic, time.nowMs()).mode();
+    ObjectLock current = policy.lock(topic, time.nowMs());
+    ObjectLock.Mode mode = current.mode();
+    long limitMs = mode == ObjectLock.Mode.COMPLIANCE ? current.untilMs() : Long.MAX_VALUE;
     if (mode != ObjectLock.Mode.OFF && row.lockedUntilMs() > time.nowMs()) {
       try {
-        ObjectLock lock = new ObjectLock(mode, row.lockedUntilMs());
+        ObjectLock lock = new ObjectLock(mode, Math.min(row.lockedUntilMs(), limitMs));
         bucket.lock(copy, lock);
         marker.extendLock(lock);
       } catch (ArchiveException e) {

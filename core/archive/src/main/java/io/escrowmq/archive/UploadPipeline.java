@@ -1,6 +1,7 @@
 package io.escrowmq.archive;
 
 import io.escrowmq.archive.ArchiveUploader.PreparedObject;
+import io.escrowmq.archive.bucket.ArchiveException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,12 +18,14 @@ final class UploadPipeline implements AutoCloseable {
   private static final int MAX_CONCURRENT_UPLOADS = 2;
 
   private final ArchiveUploader uploader;
+  private final RejectedUploads rejected;
   private final Semaphore slots = new Semaphore(MAX_CONCURRENT_UPLOADS);
   private final Map<String, CompletableFuture<Boolean>> lastByTopic = new HashMap<>();
   private volatile boolean failed;
 
-  UploadPipeline(ArchiveUploader uploader) {
+  UploadPipeline(ArchiveUploader uploader, RejectedUploads rejected) {
     this.uploader = uploader;
+    this.rejected = rejected;
   }
 
   /** Waits for a free slot, compresses the backlog's next object, and starts its transfer. */
@@ -37,7 +40,7 @@ final class UploadPipeline implements AutoCloseable {
         lastByTopic
             .getOrDefault(backlog.topic(), CompletableFuture.completedFuture(true))
             .thenApplyAsync(
-                continued -> continued && !failed && uploader.upload(object),
+                continued -> continued && !failed && upload(backlog.topic(), object),
                 UploadPipeline::startThread)
             .whenComplete((_, failure) -> {
               if (failure != null) {
@@ -46,6 +49,19 @@ final class UploadPipeline implements AutoCloseable {
               slots.release();
             }));
     return object;
+  }
+
+  /** Returns whether the topic's next object may follow. */
+  private boolean upload(String topic, PreparedObject object) {
+    try {
+      boolean uploaded = uploader.upload(object);
+      rejected.remove(topic);
+      return uploaded;
+    } catch (ArchiveException e) {
+      e.throwUnlessRejection();
+      rejected.add(topic, e);
+      return false;
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -166,9 +167,9 @@ public record DirectoryBucket(Path root) implements Bucket {
   }
 
   private ArchiveException unusable(IOException e) {
-    return ArchiveException.unavailable(
-        "the archive's directory " + root + " cannot be used: " + e,
-        "Check that the directory is mounted, has free space, and belongs to the server's account.",
-        e);
+    String message = "the archive's directory " + root + " cannot be used: " + e;
+    String remedy = "Check that the directory is mounted, has free space, and belongs to the server's account.";
+    // A FileSystemException concerns one path, so other files may be usable.
+    return e instanceof FileSystemException ? ArchiveException.rejected(message, remedy) : ArchiveException.unavailable(message, remedy, e);
   }
 }

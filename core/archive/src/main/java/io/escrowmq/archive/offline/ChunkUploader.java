@@ -9,6 +9,7 @@ import io.escrowmq.archive.offline.BackupInventory.Chunk;
 import io.escrowmq.codec.ZlibCodec;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.zip.Adler32;
 
 /**
  * Stores the chunks of one backup. A chunk of an earlier backup is reused, and gets the new
@@ -48,7 +50,7 @@ final class ChunkUploader {
       while (plain.length > 0) {
         Chunk chunk = new Chunk(ObjectChecksums.sha256(plain), plain.length);
         String name = folder + chunk.sha256();
-        if (finished.add(name) && !reuse(name, chunk)) {
+        if (finished.add(name) && !reuse(name, chunk, plain)) {
           bucket.putVerified(name, ZlibCodec.compress(plain), lock);
         }
         chunks.add(chunk);
@@ -60,13 +62,28 @@ final class ChunkUploader {
   }
 
   /**
-   * A single version was verified by its upload. Of several, only the content shows the right one.
+   * A single version was verified by its upload, but may be an incomplete copy. Of several, only the content shows the right one.
    */
-  private boolean reuse(String name, Chunk chunk) {
+  private boolean reuse(String name, Chunk chunk, byte[] plain) {
     List<StoredObject> versions = reusableVersions.getOrDefault(name, List.of());
     return versions.stream()
-        .filter(it -> versions.size() == 1 || isIntact(it, chunk))
+        .filter(it -> isComplete(it, plain) && (versions.size() == 1 || isIntact(it, chunk)))
         .anyMatch(this::extendLock);
+  }
+
+  /** Reads only the Adler-32 checksum with which a zlib stream ends (source: RFC 1950). */
+  private boolean isComplete(StoredObject version, byte[] plain) {
+    Adler32 checksum = new Adler32();
+    checksum.update(plain);
+    long position = version.sizeBytes() - Integer.BYTES;
+    try {
+      return position > 0 && ByteBuffer.wrap(bucket.get(version, position, Integer.BYTES)).getInt() == (int) checksum.getValue();
+    } catch (ArchiveException e) {
+      if (!e.isRejection()) {
+        e.throwUnlessDamage();
+      }
+      return false;
+    }
   }
 
   private boolean isIntact(StoredObject version, Chunk chunk) {

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
@@ -28,6 +30,7 @@ import software.amazon.awssdk.http.SdkHttpMethod;
  */
 public final class S3Bucket implements Bucket {
 
+  private static final Logger LOG = LoggerFactory.getLogger(S3Bucket.class);
   private static final Duration RETENTION_REFRESH_INTERVAL = Duration.ofMinutes(1);
   private static final int PARTIAL_CONTENT = 206;
   private static final byte[] NO_BODY = {};
@@ -126,6 +129,9 @@ public final class S3Bucket implements Bucket {
       // matter only to an archive with locks, which could weaken the unknown default.
       if (options.listsVersions()) {
         e.throwUnlessRejection();
+        if (retention.validUntilMs() == Long.MIN_VALUE) {
+          LOG.warn("the bucket's default retention is unknown, so escrowmq.archive.lock may replace it with a weaker lock: {}. Allow s3:GetBucketObjectLockConfiguration.", e.getMessage());
+        }
       }
       return DefaultRetention.NONE;
     }
@@ -195,18 +201,19 @@ public final class S3Bucket implements Bucket {
    */
   @Override
   public void purge(StoredObject object) {
-    List<StoredObject> entries = entriesOf(object.name());
+    List<StoredObject> entries = entriesOf(object);
     if (entries.isEmpty() && !object.versionId().isEmpty()) {
       delete(object); // The version may be hidden from credentials that cannot list versions.
     }
     Set<StoredObject> deleted = new HashSet<>();
     while (deleted.addAll(entries)) {
       entries.forEach(this::delete);
-      entries = entriesOf(object.name());
+      entries = entriesOf(object);
     }
   }
 
-  private List<StoredObject> entriesOf(String name) {
+  private List<StoredObject> entriesOf(StoredObject object) {
+ String name = object.name();
     try {
       return versionLister.entriesOf(name);
     } catch (ArchiveException e) {
@@ -218,6 +225,9 @@ public final class S3Bucket implements Bucket {
           send(SdkHttpMethod.GET, new StoredObject(name, "", 1), Map.of("Range", "bytes=0-0"), 1);
       return List.of(new StoredObject(name, versionOf(current), 0));
     } catch (ArchiveException e) {
+      if (e.isRejection()) {
+        return List.of(object); // An object in cold storage or without its KMS key is deletable.
+      }
       e.throwUnlessDamage();
       return List.of();
     }

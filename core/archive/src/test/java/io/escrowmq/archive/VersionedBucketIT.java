@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies, deletions and locks of messages and backups in buckets with versions. */
-final class VersionedBucketTest {
+final class VersionedBucketIT {
 
   @AutoClose private final ArchiveFixture archive = new ArchiveFixture();
   @AutoClose private final FakeS3Server original = new FakeS3Server(archive.time);
@@ -216,6 +217,82 @@ final class VersionedBucketTest {
     assertThat(archive.problems()).isEmpty();
     archive.pass(Duration.ofDays(days));
     assertThat(original.below("messages/")).isEmpty();
+  }
+
+  @Test
+  void aRejectedUploadDelaysOnlyItsTopic() {
+    use(original, Mode.OFF);
+    // Each failed read-back leaves an object in the bucket.
+    original.denied = it -> it.matches("GET /messages/.*/(a|b|y|z)/.*");
+    List.of("a", "b", "y", "z").forEach(it -> archive.append(new QueueId(it, 0), 1));
+    archive.archive(ORDERS, 1);
+    assertThat(archivedObjects()).isEqualTo(1);
+    assertThat(original.below("messages/")).hasSize(5);
+
+    archive.archive(ORDERS, 1);
+    assertThat(archivedObjects()).isEqualTo(2);
+    assertThat(original.below("messages/")).as("one topic is retried at a time").hasSize(7);
+    assertThat(archive.problems()).contains(ArchiveProblem.Kind.UNREACHABLE);
+
+    original.denied = _ -> false;
+    archive.pass(Duration.ofMinutes(2));
+    assertThat(archivedObjects()).isEqualTo(6);
+    assertThat(archive.problems()).isEmpty();
+  }
+
+  @Test
+  void aCopyGetsNoComplianceLockBeyondItsTopicsRetention() {
+    use(original, Mode.GOVERNANCE);
+    archive.archive(ORDERS, 1);
+    copyAll();
+    Duration retention = Duration.ofDays(2);
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.of(retention), false));
+    use(copy, Mode.COMPLIANCE);
+    archive.pass(Duration.ZERO);
+    assertThat(damage()).isEmpty();
+    assertThat(copy.below("messages/"))
+        .map(Version::lock)
+        .containsExactly(
+            new ObjectLock(Mode.COMPLIANCE, archive.time.nowMs() + retention.toMillis()));
+  }
+
+  @Test
+  void anUnreadableObjectExpiresWithoutAListingOfVersions() {
+    use(original, Mode.OFF);
+    archive.archive(ORDERS, 1);
+    original.denied = it -> it.contains("versions") || it.startsWith("GET /messages/");
+    expire();
+    assertThat(original.below("messages/")).isEmpty();
+  }
+
+  @Test
+  void anUndeletableFileDelaysOnlyItsTopic() throws IOException {
+    archive.client = new DirectoryBucket(directory);
+    archive.restart("*");
+    archive.archive(new QueueId("held", 0), 1);
+    Path held = directory.resolve(archive.client.list("messages/").getFirst().name());
+    archive.archive(ORDERS, 1);
+    Files.delete(held);
+    Files.createDirectories(held.resolve("child"));
+    expire();
+    assertThat(archive.problems()).containsExactly(ArchiveProblem.Kind.UNDELETABLE);
+    assertThat(archivedObjects()).isEqualTo(1);
+  }
+
+  @Test
+  void aBackupReplacesTheChunksOfAnInterruptedCopy() throws IOException {
+    archive.client = new DirectoryBucket(directory.resolve("bucket"));
+    backUp("first");
+    for (var chunk : archive.client.list("backups/chunks/")) {
+      archive.client.put(chunk.name(), archive.client.get(chunk, 0, 6), ObjectLock.NONE);
+    }
+    archive.time.advance(Duration.ofHours(1));
+    backUp("second");
+    assertRestorable("second");
+  }
+
+  private long archivedObjects() {
+    return archive.storage.maintenance().statistics().getOrDefault("archive-objects", 0L);
   }
 
   private void use(FakeS3Server server, Mode lock) {
