@@ -160,7 +160,7 @@ final class ArchiveWorker {
             waiting.stream()
                 .takeWhile(_ -> stopped.getCount() > 0 && !pipeline.hasFailed())
                 .flatMap(backlog -> submit(pipeline, backlog).stream())
-.filter(rest -> !rejected.contains(rest.topic()))
+                .filter(rest -> !rejected.contains(rest.topic()))
                 .toList();
       }
     }

@@ -95,8 +95,11 @@ final class ObjectLocator {
     return false;
   }
 
-  /** Gives a copy the rest of the original's lock, because most tools copy only the bytes. The
-   * original's lock may have been removable, so a compliance lock is limited to that of a new upload. */
+  /**
+   * Gives a copy the rest of the original's lock, because most tools copy only the bytes. The
+   * original's lock may have been removable, so a compliance lock is limited to that of a new
+   * upload.
+   */
   private void restoreLock(String topic, ObjectRow row, StoredObject copy) {
     ObjectLock current = policy.lock(topic, time.nowMs());
     ObjectLock.Mode mode = current.mode();

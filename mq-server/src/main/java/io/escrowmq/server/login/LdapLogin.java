@@ -35,6 +35,7 @@ public final class LdapLogin {
   private static final int MAX_REMEMBERED_LOGINS = 2_000;
   private static final int SALT_BYTES = 32;
 
+  private final List<String> urls;
   private final List<LdapDirectory> servers;
   private final ProviderMonitor monitor;
   private final Duration recheckInterval;
@@ -53,8 +54,8 @@ public final class LdapLogin {
 
   LdapLogin(
       LdapSettings settings, ProviderMonitor monitor, TimeSource time, RandomBytesSource random) {
-    this.servers =
-        settings.urls().stream().map(url -> new LdapDirectory(settings, url, monitor)).toList();
+    this.urls = settings.urls();
+    this.servers = urls.stream().map(url -> new LdapDirectory(settings, url, monitor)).toList();
     this.monitor = monitor;
     this.recheckInterval = settings.recheckInterval();
     this.timeout = settings.timeout();
@@ -150,12 +151,13 @@ public final class LdapLogin {
       try {
         Optional<Principal> person = servers.get(index).authenticate(account, password);
         preferredServer = index;
+        monitor.responded(urls.get(index));
         return person;
       } catch (NamingException e) {
         if (attempt == servers.size()) {
           throw monitor.failed("Check url, tls-authority and the filters", e);
         }
-        monitor.failedOver();
+        monitor.failedOver(urls.get(index), e);
       }
     }
   }

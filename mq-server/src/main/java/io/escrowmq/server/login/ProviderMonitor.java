@@ -8,7 +8,9 @@ import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +28,7 @@ final class ProviderMonitor {
 
   private final String provider;
   private final TimeSource time;
+  private final Set<String> failedUrls = new HashSet<>();
   private long failures;
   private long loggedAtNanos;
   private boolean warned;
@@ -76,8 +79,17 @@ final class ProviderMonitor {
   }
 
   /** Counts a failed call that is repeated on another server, and so is not an outage. */
-  synchronized void failedOver() {
+  synchronized void failedOver(String url, Exception cause) {
     failures++;
+    String why = NestedExceptionUtils.getMostSpecificCause(cause).toString();
+    if (failedUrls.add(url)) {
+      log.warn("{} fails, so logins try the next server: {}", url, ForeignText.inOneLine(why));
+    }
+  }
+
+  /** Lets the next failure of a server be logged again. */
+  synchronized void responded(String url) {
+    failedUrls.remove(url);
   }
 
   synchronized void record(String step, Exception cause) {

@@ -168,8 +168,11 @@ public record DirectoryBucket(Path root) implements Bucket {
 
   private ArchiveException unusable(IOException e) {
     String message = "the archive's directory " + root + " cannot be used: " + e;
-    String remedy = "Check that the directory is mounted, has free space, and belongs to the server's account.";
+    String remedy =
+        "Check that the directory is mounted, has free space, and belongs to the server's account.";
     // A FileSystemException concerns one path, so other files may be usable.
-    return e instanceof FileSystemException ? ArchiveException.rejected(message, remedy) : ArchiveException.unavailable(message, remedy, e);
+    return e instanceof FileSystemException
+        ? ArchiveException.rejected(message, remedy)
+        : ArchiveException.unavailable(message, remedy, e);
   }
 }

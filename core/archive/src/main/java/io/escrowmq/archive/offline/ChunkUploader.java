@@ -62,7 +62,8 @@ final class ChunkUploader {
   }
 
   /**
-   * A single version was verified by its upload, but may be an incomplete copy. Of several, only the content shows the right one.
+   * A single version was verified by its upload, but may be an incomplete copy. Of several, only
+   * the content shows the right one.
    */
   private boolean reuse(String name, Chunk chunk, byte[] plain) {
     List<StoredObject> versions = reusableVersions.getOrDefault(name, List.of());
@@ -77,7 +78,9 @@ final class ChunkUploader {
     checksum.update(plain);
     long position = version.sizeBytes() - Integer.BYTES;
     try {
-      return position > 0 && ByteBuffer.wrap(bucket.get(version, position, Integer.BYTES)).getInt() == (int) checksum.getValue();
+      return position > 0
+          && ByteBuffer.wrap(bucket.get(version, position, Integer.BYTES)).getInt()
+              == (int) checksum.getValue();
     } catch (ArchiveException e) {
       if (!e.isRejection()) {
         e.throwUnlessDamage();

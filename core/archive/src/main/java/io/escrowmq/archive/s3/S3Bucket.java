@@ -130,7 +130,9 @@ public final class S3Bucket implements Bucket {
       if (options.listsVersions()) {
         e.throwUnlessRejection();
         if (retention.validUntilMs() == Long.MIN_VALUE) {
-          LOG.warn("the bucket's default retention is unknown, so escrowmq.archive.lock may replace it with a weaker lock: {}. Allow s3:GetBucketObjectLockConfiguration.", e.getMessage());
+          LOG.warn(
+              "the bucket's default retention is unknown, so escrowmq.archive.lock may replace it with a weaker lock: {}. Allow s3:GetBucketObjectLockConfiguration.",
+              e.getMessage());
         }
       }
       return DefaultRetention.NONE;
@@ -213,7 +215,7 @@ public final class S3Bucket implements Bucket {
   }
 
   private List<StoredObject> entriesOf(StoredObject object) {
- String name = object.name();
+    String name = object.name();
     try {
       return versionLister.entriesOf(name);
     } catch (ArchiveException e) {
