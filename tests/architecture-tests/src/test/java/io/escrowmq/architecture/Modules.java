@@ -20,7 +20,13 @@ final class Modules {
           Map.entry(
               "job.worker",
               Set.of(
-                  "certificates", "codec", "inbox", "job.protocol", "spi.protocol", "spi.storage")),
+                  "certificates",
+                  "codec",
+                  "inbox",
+                  "job.protocol",
+                  "spi.protocol",
+                  "spi.storage",
+                  "tables")),
           Map.entry("json.reader", Set.of()),
           Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
