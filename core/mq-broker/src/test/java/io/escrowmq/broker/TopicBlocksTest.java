@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -39,6 +40,18 @@ final class TopicBlocksTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  @Test
+  void anInterruptedRoundTakesEffectAtTheStartAndNotAfterCompactionIsTurnedOff() {
+    configure(COMPACTED);
+    List.of("old", "new").forEach(value -> send("a", value));
+    new BlockStorage(fixture.storage)
+        .modify(QUEUE, () -> false, writer -> writer.append(2, it -> it.queueOffset() == 1));
+
+    fixture.restart();
+
+    assertThat(bodies()).containsExactly("new");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.blocks;
 
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -223,6 +224,16 @@ public final class BlockStorage extends DelegatingStorage {
   public void modify(QueueId queue, BooleanSupplier cancelled, Consumer<BlockWriter> change) {
     synchronized (writerLocks.computeIfAbsent(queue, _ -> new Object())) {
       change.accept(new BlockWriter(engine, registry, reader, queue, cancelled));
+    }
+  }
+
+  /**
+   * Deletes the engine's copies of the offsets that a queue's blocks cover. Blocks on storage I/O.
+   */
+  public void trimEngine(BlockQueue blocks) {
+    long min = engine.log().bounds(blocks.id()).min();
+    if (blocks.startOffset() <= min && min < blocks.endOffset()) {
+      StoreWrites.atomic(engine, new Mutation.Trim(blocks.id(), blocks.endOffset()));
     }
   }
 

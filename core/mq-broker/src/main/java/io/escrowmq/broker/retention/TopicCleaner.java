@@ -74,6 +74,7 @@ public final class TopicCleaner {
    * running work.
    */
   public Registration start(QueueReaders consumers) {
+    completeInterruptedRounds();
     Registration registration =
         storage
             .maintenance()
@@ -82,6 +83,16 @@ public final class TopicCleaner {
       closed = true;
       registration.close();
     };
+  }
+
+  /**
+   * After a crash during compaction, the engine still serves messages that the blocks omit. They
+   * would otherwise disappear later, even if compaction has been turned off by then.
+   */
+  private void completeInterruptedRounds() {
+    storage.queuesWithBlocks().stream()
+        .filter(it -> policyOf(it.id().topic()).compaction().isPresent())
+        .forEach(it -> runIsolated("compacting queue " + it.id(), () -> storage.trimEngine(it)));
   }
 
   /** Runs one pass of compaction and retention. Blocks on storage I/O. */
