@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class BlackHoleProxy implements AutoCloseable {
 
   private final ServerSocket listening;
-  private final int serverPort;
+  private volatile int serverPort;
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
 
   /**
@@ -32,6 +32,11 @@ final class BlackHoleProxy implements AutoCloseable {
 
   int port() {
     return listening.getLocalPort();
+  }
+
+  /** Sends new connections to another server, and leaves the open ones where they are. */
+  void redirect(int port) {
+    serverPort = port;
   }
 
   void vanish() {

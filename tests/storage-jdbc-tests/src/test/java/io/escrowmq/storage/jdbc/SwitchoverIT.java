@@ -4,7 +4,6 @@ import static io.escrowmq.storage.jdbc.PostgresServer.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.mariadb.ReplicatedMySql;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -22,6 +21,14 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.storage.jdbc.journal.JournalCheck.Verdict;
+import io.escrowmq.spi.storage.ForeignIntake;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.storage.jdbc.intake.IntakeSchema;
+import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -43,17 +50,33 @@ class SwitchoverIT {
 
   @Test
   void allConnectionsFollowThePrimaryOfPostgres() throws Exception {
-    try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory)) {
+    try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory);
+        ForeignIntake intake = new JdbcIntakeProvider().open(Map.of("url", pair.url()), "store", StorageContext.system().time())) {
+      execute(pair.url(), IntakeSchema.script("postgresql", "public"));
+      execute(pair.url(), "select escrowmq_send('before', 'm')");
+      long _ = intake.check();
+      List<IntakeRow> moved = intake.read(10, 1000);
+      assertThat(moved).hasSize(1);
+
       verify(pair.url(), sql -> execute(pair.url(), sql), pair::switchOver, 1);
+
+      execute(pair.url(), "select escrowmq_send('after', 'm')");
+      List<IntakeRow> remaining =
+          firstResult(() -> {
+            intake.remove(MovedRows.of(moved));
+            return intake.read(10, 1000);
+          });
+      assertThat(remaining).extracting(IntakeRow::topic).containsExactly("after");
     }
   }
 
   @Test
   @Tag("mariadb")
-  void allConnectionsFollowThePrimaryOfMariaDbEvenIfTheAccountBypassesReadOnly() {
+  void allConnectionsFollowThePrimaryOfMariaDbEvenIfTheAccountBypassesReadOnly() throws IOException {
     try (ReplicatedMySql pair = ReplicatedMySql.startMariaDb()) {
       verify(pair, "ordinary", "`ordinary%`.*");
       verify(pair, "privileged", "*.*");
+      verifyBehindProxy(pair);
     }
   }
 
@@ -69,10 +92,27 @@ class SwitchoverIT {
     String database = user + "_store";
     pair.execute("create user " + user + " identified by 'p'");
     pair.execute("grant all on " + scope + " to " + user);
-    String url = pair.url(database).replace(DevMySql.CREDENTIALS, "password=p&user=" + user);
+    String url = pair.url(database).replaceFirst("[?].*", "?password=p&user=" + user);
     verify(url, sql -> execute(pair.adminUrl(database), sql), pair::switchOver, 2);
     // A write to the former primary would have broken its replication.
     pair.catchUp();
+  }
+
+  private void verifyBehindProxy(ReplicatedMySql pair) throws IOException {
+    try (BlackHoleProxy proxy = new BlackHoleProxy(primaryPort(pair))) {
+      verify(
+          pair.url("proxied").replaceFirst("//[^/]*", "//127.0.0.1:" + proxy.port()),
+          sql -> execute(pair.adminUrl("proxied"), sql),
+          () -> {
+            pair.switchOver();
+            proxy.redirect(primaryPort(pair));
+          },
+          2);
+    }
+  }
+
+  private static int primaryPort(ReplicatedMySql pair) {
+    return URI.create(pair.primaryUrl("").substring("jdbc:".length())).getPort();
   }
 
   private void verify(
@@ -90,10 +130,10 @@ class SwitchoverIT {
             switchOver.run();
           }
           String key = "round-" + round;
-          verifyHoldBecomesDue(storage, round);
-
           onPrimary.accept("insert into journal values ('" + key + "', 'C')");
           assertThat(firstResult(() -> journal.settle(key))).contains(Verdict.COMMITTED);
+
+          verifyHoldBecomesDue(storage, round);
 
           assertThat(firstResult(() -> owner.leases().renew(lease, key, LEASE))).isTrue();
           await()
