@@ -289,10 +289,10 @@ public final class Journal {
 
   private Optional<Boolean> settle(Connection connection, String key) throws SQLException {
     // MySQL and MariaDB let a privileged user write to a former primary, which may lack the row
-    // 'C'.
+    // 'C'. No user bypasses innodb_read_only, which a compatible product may not have.
     String row =
         connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB")
-            ? "select ?, ? from dual where not " + DatabaseVendor.MYSQL.readOnlyCondition()
+            ? "select ?, ? from dual where concat(@@global.read_only) in ('0', 'OFF')"
             : VALUES;
     try {
       if (insert(connection, key, ROLLED_BACK, row) == 0) {
