@@ -4,7 +4,6 @@ import static io.escrowmq.tables.PooledConnections.withAutoCommit;
 import static io.escrowmq.tables.PooledConnections.withReadCommitted;
 
 import io.escrowmq.inbox.Work;
-import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The host must accept writes when the connection is opened, and is checked again before a
- *       use if the last check is a second old.
+ *       use if the last check is a second old, or older than another connection. That connection
+ *       may have written to a new primary.
  *   <li>If the database would let a session commit on a read-only host, the host is also checked
  *       before and after each commit.
  *   <li>A failed check or a lost connection starts a new <em>generation</em>. A {@link
@@ -54,15 +55,17 @@ public final class PrimaryConnector {
    */
   private volatile int lastHost;
 
+  private final AtomicLong openedConnections = new AtomicLong();
+
   /** Used only by the thread that currently uses the connection. */
   private static final class SessionState {
     private final long generation;
     private long checkedNs;
+    private long openedAtCheck;
     private @Nullable Boolean bypassesReadOnly;
 
-    private SessionState(long generation, long checkedNs) {
+    private SessionState(long generation) {
       this.generation = generation;
-      this.checkedNs = checkedNs;
     }
   }
 
@@ -105,12 +108,13 @@ public final class PrimaryConnector {
   private <T> T connect(String host, Properties properties, SessionSetup<T> setup)
       throws SQLException {
     // Read the generation first, because a switchover can happen while the connection is opened.
-    SessionState session = new SessionState(generation(), time.nanos());
+    SessionState session = new SessionState(generation());
     Connection connection = connector.open(host, properties);
     try {
       driver.overrideDefaults(connection);
       requireWritable(driver.readOnlyReason(connection));
       sessions.put(connection, session);
+      openedConnections.incrementAndGet();
       return setup.apply(connection);
     } catch (SQLException | RuntimeException e) {
       connection.close();
@@ -118,13 +122,15 @@ public final class PrimaryConnector {
     }
   }
 
-  /** Throws if the connection's host has become read-only. Queries at most once a second. */
+  /** Throws if the connection's host has become read-only. Queries only if a check is due. */
   public void verify(Connection connection) throws SQLException {
     SessionState session = sessionOf(connection);
     long nowNs = time.nanos();
-    if (nowNs - session.checkedNs >= CHECK_INTERVAL_NS) {
+    long opened = openedConnections.get();
+    if (opened != session.openedAtCheck || nowNs - session.checkedNs >= CHECK_INTERVAL_NS) {
       check(connection);
       session.checkedNs = nowNs;
+      session.openedAtCheck = opened;
     }
   }
 

@@ -23,9 +23,11 @@ import io.escrowmq.storage.jdbc.database.JdbiFactory;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import java.nio.file.Path;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +89,24 @@ class DatabaseTroubleIT {
             StorageException.Overloaded.class,
             e -> assertThat(e.isBatchSpecific()).isEqualTo(batchSpecific));
     assertThat(storage.maintenance().health().state()).isEqualTo(state);
+  }
+
+  /**
+   * Otherwise an intake could delete rows on the new primary, and read them again on the former
+   * one.
+   */
+  @Test
+  void aConnectionIsCheckedAgainAsSoonAsAnotherMayHaveReachedANewPrimary() throws SQLException {
+    ConnectionFactory connections =
+        new ConnectionFactory(JdbcOptions.of(Map.of("url", PostgresServer.urlFor(directory))));
+    try (Handle former = connections.open("reader")) {
+      connections.primary().verify(former.getConnection());
+      former.execute("set default_transaction_read_only = on");
+      connections.open("reader").close();
+
+      assertThatThrownBy(() -> connections.primary().verify(former.getConnection()))
+          .hasMessageContaining("read-only");
+    }
   }
 
   @Test

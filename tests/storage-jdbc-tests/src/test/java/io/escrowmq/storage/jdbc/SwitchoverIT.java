@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.ReplicatedMySql;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
@@ -19,18 +22,15 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.journal.JournalCheck;
-import io.escrowmq.storage.jdbc.journal.JournalCheck.Verdict;
-import io.escrowmq.spi.storage.ForeignIntake;
-import io.escrowmq.spi.storage.IntakeRow;
-import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
+import io.escrowmq.storage.jdbc.journal.JournalCheck;
+import io.escrowmq.storage.jdbc.journal.JournalCheck.Verdict;
 import java.io.IOException;
 import java.net.URI;
-import java.util.List;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -51,7 +51,9 @@ class SwitchoverIT {
   @Test
   void allConnectionsFollowThePrimaryOfPostgres() throws Exception {
     try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory);
-        ForeignIntake intake = new JdbcIntakeProvider().open(Map.of("url", pair.url()), "store", StorageContext.system().time())) {
+        ForeignIntake intake =
+            new JdbcIntakeProvider()
+                .open(Map.of("url", pair.url()), "store", StorageContext.system().time())) {
       execute(pair.url(), IntakeSchema.script("postgresql", "public"));
       execute(pair.url(), "select escrowmq_send('before', 'm')");
       long _ = intake.check();
@@ -72,7 +74,8 @@ class SwitchoverIT {
 
   @Test
   @Tag("mariadb")
-  void allConnectionsFollowThePrimaryOfMariaDbEvenIfTheAccountBypassesReadOnly() throws IOException {
+  void allConnectionsFollowThePrimaryOfMariaDbEvenIfTheAccountBypassesReadOnly()
+      throws IOException {
     try (ReplicatedMySql pair = ReplicatedMySql.startMariaDb()) {
       verify(pair, "ordinary", "`ordinary%`.*");
       verify(pair, "privileged", "*.*");
