@@ -346,7 +346,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     }
   }
 
-  private synchronized CompiledTopology adapt(Open.StoredSteps stored, OnPoison poison) {
+  private synchronized CompiledTopology adapt(Optional<Open.StoredSteps> stored, OnPoison poison) {
     compatibility.adopt(stored);
     return compile(poison);
   }

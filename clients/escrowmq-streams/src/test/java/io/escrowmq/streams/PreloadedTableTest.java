@@ -104,6 +104,28 @@ final class PreloadedTableTest {
         });
   }
 
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void rowsThatARemovedTableLeftInItsQueuesDoNotOverwriteNewerRows(int seed) {
+    MemoryCluster cluster = new MemoryCluster(2, "payments", "cards");
+    cluster.settings = it -> it.deleteRemovedState(true);
+    Topology lookup = lookup();
+    StoreHints.of(lookup).tableLoads().add("table-cards", "cards", 0);
+    cluster.start(lookup, OnPoison.STOP);
+    cluster.settle();
+    sendAll(cluster, "cards", "=old");
+    IntStream.range(0, seed % 12).forEach(it -> cluster.step(cluster.workers().get(0)));
+    cluster.killAll();
+    sendAll(cluster, "cards", "=new");
+    cluster.replay(histories("other"), 1, new Random(seed));
+    cluster.killAll();
+
+    sendAll(cluster, "payments", "");
+    cluster.replay(lookup, 1, new Random(seed));
+
+    assertThat(cluster.texts("joined")).hasSize(KEYS).allMatch(it -> it.endsWith("=new"));
+  }
+
   /** Each store answers a payment with all rows that the store has received for the card. */
   private static Topology histories(String... stores) {
     Topology topology = Topology.of("lookup");

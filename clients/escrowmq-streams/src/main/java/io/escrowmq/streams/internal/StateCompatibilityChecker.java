@@ -118,7 +118,8 @@ public final class StateCompatibilityChecker {
    * @throws StreamRejectedException if a new store would lack the existing rows of a table, or a
    *     renamed join would lose its buffered events
    */
-  public void adopt(Open.StoredSteps stored) {
+  public void adopt(Optional<Open.StoredSteps> application) {
+Open.StoredSteps stored = application.orElse(Open.StoredSteps.NONE);
     Map<String, Plan.Step> known = byName(stored);
     unnamedJoins.stream()
         .filter(it -> !known.containsKey(it))
@@ -135,7 +136,7 @@ public final class StateCompatibilityChecker {
                 + application);
       }
     });
-    hints.tableLoads().adopt(stored.current());
+    hints.tableLoads().adopt(stored.current(), application.isEmpty());
     graceListeners.forEach((store, listener) -> {
       Plan.Step first = known.get(store);
       if (first != null && !steps.containsValue(first) && isCompatible(first)) {

@@ -37,8 +37,8 @@ public final class TableLoads {
     stores.put(store, new TableStore(topic, revision));
   }
 
-  /** Continues the loads of the plan that the brokers have, which is empty at the first start. */
-  void adopt(List<Plan.Step> current) {
+  /** Continues the loads of the plan that the brokers have. A stateless plan has no steps. */
+  void adopt(List<Plan.Step> current, boolean isFirstStart) {
     Plan.Step stored =
         current.stream()
             .filter(it -> it.meaning().startsWith(SIGNATURE_PREFIX))
@@ -56,7 +56,7 @@ public final class TableLoads {
     loads.keySet().retainAll(stores.keySet());
     stores.forEach((name, store) -> {
       boolean added =
-          !current.isEmpty() && current.stream().noneMatch(it -> it.name().equals(name));
+          !isFirstStart && current.stream().noneMatch(it -> it.name().equals(name));
       if (added || store.revision() != loads.getOrDefault(name, Load.FIRST).revision()) {
         loads.put(name, new Load(next, store.revision()));
         step = new Plan.Step(STEP_PREFIX + next, signature(), false);

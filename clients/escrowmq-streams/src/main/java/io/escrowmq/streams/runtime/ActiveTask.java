@@ -177,7 +177,10 @@ final class ActiveTask {
     if (!topology.isPreloaded(name().topic())) {
       return stored;
     }
-    return row.counts().events() == 0 ? InputQueue.UNKNOWN : Math.max(stored, reload.end());
+    // A removed table may have left rows in its repartition queues. If the table is added again and
+    // newer rows were preloaded, those older rows would overwrite them.
+    long end = row.progress().positions().containsKey(preloadEndName()) ? stored : reload.end();
+    return row.counts().events() == 0 ? InputQueue.UNKNOWN : end;
   }
 
   private InputQueue sourceQueue() {
@@ -326,7 +329,7 @@ final class ActiveTask {
           (name, before) -> current.sentResults == 0 ? null : current.sentResults);
       reload.save(positions);
       long preloadEnd = sourceQueue().bounds.preloadEnd;
-      if (preloadEnd > 0 && current.events > 0) {
+      if (topology.isPreloaded(name().topic()) && current.events > 0) {
         positions.put(preloadEndName(), preloadEnd);
       }
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     queues must be merged by arrival
  * @param commutative whether each step has the same results for any order of its events, given the
  *     watermark at each event's arrival
- * @param adapt receives the steps that the brokers have stored for the application, and returns
+ * @param adapt receives the steps that the brokers have stored, if the application exists, and returns
  *     this topology adjusted to their state; throws if the state is incompatible
  */
 public record CompiledTopology(
@@ -35,7 +35,7 @@ public record CompiledTopology(
     List<String> watermarks,
     boolean ordered,
     boolean commutative,
-    Function<Open.StoredSteps, CompiledTopology> adapt) {
+    Function<Optional<Open.StoredSteps>, CompiledTopology> adapt) {
 
   /**
    * Appended to the name of an {@code isolateFailures} step in the route property of its dead

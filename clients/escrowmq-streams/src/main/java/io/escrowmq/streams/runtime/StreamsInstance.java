@@ -250,8 +250,7 @@ public final class StreamsInstance {
                     .map(ContactedBroker::answer)
                     .filter(it -> it.layout().isPresent())
                     .map(Open.Answer::steps)
-                    .findFirst()
-                    .orElse(Open.StoredSteps.NONE));
+                    .findFirst());
     Layout found =
         contacted.values().stream()
             .flatMap(it -> it.answer().layout().stream())
