@@ -12,8 +12,8 @@ import java.util.List;
  *     message
  * @param versionedTopics the topics of the tables of all temporal joins
  * @param replacedJoins the removed joins with tables whose work a new join may take over
- * @param partialOperands the added aggregates, which are NULL in existing groups, on which a filter
- *     or another value depends
+ * @param partialOperands the aggregates that this or an earlier version has added, which are NULL
+ *     in existing groups, on which a filter or another value depends
  */
 public record SqlStateChange(
     List<String> conflicts,

@@ -68,6 +68,45 @@ class ContinuedStateTest {
     assertThat(run.lateRows()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a.ts", "PROCTIME()"})
+  void aJoinThatIsAddedToAJobWithoutStateGetsTheTable(String time) {
+    String join = JOIN.replace("a.ts", time);
+    apply(join).send("rates", "x 7 10").advanceTo(200);
+    apply("SELECT n FROM a");
+
+    assertThat(apply(join).send("a", "x 1 200").finalResults()).containsExactly("1.0 7");
+  }
+
+  @Test
+  void anAddedAggregateIsNullInASessionThatMergesWithAnOlderOne() {
+    String query =
+        "SELECT SUM(n) AS s FROM SESSION(TABLE a, DESCRIPTOR(ts), INTERVAL '3' SECOND) GROUP BY window_start, window_end";
+    apply(query).send("a", "x 1 10");
+    apply(query.replace("SUM", "MAX(k) AS m, SUM")).send("a", "x 2 14", "x 4 12", "y 8 30");
+    apply(query.replace("AS s", "AS s, MAX(k) AS m")).send("a", "x 1 31");
+
+    assertThat(run.finalResults()).containsExactly("7.0 null", "9.0 y");
+  }
+
+  @Test
+  void aFinerTimestampKeepsTheStateUnlessItIsAKey() {
+    String query = "SELECT MIN(ts) AS l, MAX(ts) AS h, LAST_VALUE(n) AS n FROM a";
+    String finer = TABLES.replaceFirst("TIMESTAMP.3", "TIMESTAMP(6");
+    apply(query).send("a", "x 1 1");
+    tables = finer;
+
+    assertThat(apply(query).send("a", "x 2 '1970-01-01T00:00:01.000002Z'").results())
+        .last()
+        .asString()
+        .matches(".*:01[.0]*Z .*:01.000002Z 2.0");
+    tables = TABLES;
+    assertThat(compile(query).stateChange().conflicts()).hasSize(1);
+    signatures = compile("SELECT DISTINCT ts FROM a").stateSignatures();
+    tables = finer;
+    assertThat(compile("SELECT DISTINCT ts FROM a").stateChange().conflicts()).hasSize(1);
+  }
+
   @Test
   void aJoinSwitchesBetweenEventTimeAndProcessingTime() {
     apply(JOIN).send("rates", "x 1 10").advanceTo(200);
@@ -134,6 +173,10 @@ class ContinuedStateTest {
                 .stateChange()
                 .partialOperands())
         .isEmpty();
+
+    signatures = compile(sums.replace("SUM", "COUNT(*) AS c, SUM")).stateSignatures();
+    assertThat(compile(sums + " HAVING COUNT(*) > 1").stateChange().partialOperands())
+        .containsExactly("COUNT()");
   }
 
   @Test
@@ -152,6 +195,7 @@ class ContinuedStateTest {
           """
           SELECT SUM(n) AS s, MIN(n) AS m, COUNT(DISTINCT k) AS c FROM a => 3.625 1.500 1
           SELECT SUM(CASE WHEN n > 2 THEN n ELSE 0 END) AS s, SUM(COALESCE(n, 0) * 2) AS t FROM a => 2.125 7.250
+          SELECT AVG(n) AS v, MAX(-n) AS m, FIRST_VALUE(n) AS f FROM a => 1.812500 -1.500 1.500
           SELECT LAG(n) OVER (PARTITION BY k ORDER BY ts) AS p FROM a => 1.500
           SELECT l.n FROM a l JOIN a r ON l.k = r.k AND r.ts = l.ts + INTERVAL '1' SECOND => 1.500
           """)

@@ -97,9 +97,9 @@ final class AggregateCalls {
     List<String> origins = columns.stream().map(RelationColumn::origin).toList();
     StateRegistry.Layout layout = state.extend(store, "aggregates", origins, origins.size());
     order = layout.order();
-    order.stream()
-        .skip(layout.inherited())
-        .forEach(it -> state.report().addAggregate(store, origins.get(it)));
+    for (int i = layout.original(); i < order.size(); i++) {
+      state.report().addAggregate(store, origins.get(order.get(i)), i >= layout.inherited());
+    }
     List<Call> declared = List.copyOf(calls);
     for (int i = 0; i < calls.size(); i++) {
       Call call = declared.get(order.get(i));

@@ -89,11 +89,14 @@ public final class StateChangeReport {
     }
   }
 
-  void addAggregate(String step, String aggregate) {
+  /** Records an aggregate that this version ({@code isNew}) or an earlier one has added. */
+  void addAggregate(String step, String aggregate, boolean isNew) {
     addedAggregates.put(aggregate, step);
-    warnings.add(
-        "the added aggregate %s of step %s is NULL in the groups and open windows that exist already, because their earlier rows are not stored; only a reset computes the aggregate for all groups, or removes it again"
-            .formatted(aggregate, step));
+    if (isNew) {
+      warnings.add(
+          "the added aggregate %s of step %s is NULL in the groups and open windows that exist already, because their earlier rows are not stored; only a reset computes the aggregate for all groups, or removes it again"
+              .formatted(aggregate, step));
+    }
   }
 
   /** Records an INSERT. */

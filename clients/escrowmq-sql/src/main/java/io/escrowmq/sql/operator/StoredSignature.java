@@ -22,10 +22,13 @@ record StoredSignature(String current, String first) {
   private static final String SEPARATOR = "\nfirst: ";
   private static final String DISTINCT = "(DISTINCT ";
 
-  /** Matches a string, a decimal type with its precision and scale, or a decimal constant. */
+  /**
+   * Matches a string, a decimal type with its precision and scale, a timestamp type, whose
+   * fractional digits count as its scale, or a decimal constant.
+   */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "'[^']*'|DECIMAL\\((\\d{1,2}),(\\d{1,2})\\)|(?<=[ (-])(\\d+\\.\\d+|0E-\\d{1,2})(?=[,)])");
+          "'[^']*'|(?:DECIMAL\\((\\d{1,2}),|TIMESTAMP\\()(\\d{1,2})\\)|(?<=[ (-])(\\d+\\.\\d+|0E-\\d{1,2})(?=[,)])");
 
   private static final Pattern ITEM_END = Pattern.compile(", |]");
 
@@ -42,7 +45,7 @@ record StoredSignature(String current, String first) {
 
   /**
    * Returns the index in {@code items} of each element of a list in a signature, or empty if an
-   * element is not among the items. The sizes of decimals may differ.
+   * element is not among the items. The sizes of decimals and timestamps may differ.
    */
   static Optional<List<Integer>> indexesIn(String signature, String label, List<String> items) {
     String opening = "; " + label + " [";
@@ -73,17 +76,23 @@ record StoredSignature(String current, String first) {
     return Optional.empty();
   }
 
-  /** Whether the next signature differs at most in decimals with a larger precision or scale. */
+  /**
+   * Whether the next signature differs at most in decimals and timestamps with a larger precision
+   * or scale.
+   */
   boolean widensTo(String next) {
-    List<MatchResult> before = decimalTypes(current);
-    List<MatchResult> after = decimalTypes(next);
+    List<MatchResult> before = sizedTypes(current);
+    List<MatchResult> after = sizedTypes(next);
     return before.size() == after.size()
         && withoutSizes(current).equals(withoutSizes(next))
         && IntStream.range(0, before.size()).allMatch(i -> widens(before.get(i), after.get(i)));
   }
 
   private boolean widens(MatchResult before, MatchResult after) {
-    int addedDigits = Integer.parseInt(after.group(1)) - Integer.parseInt(before.group(1));
+    int addedDigits =
+        before.group(1) == null
+            ? 0
+            : Integer.parseInt(after.group(1)) - Integer.parseInt(before.group(1));
     int addedScale = Integer.parseInt(after.group(2)) - Integer.parseInt(before.group(2));
     return addedDigits >= 0 && (addedScale == 0 || (addedScale > 0 && !mayBeIdentity(before)));
   }
@@ -120,8 +129,8 @@ record StoredSignature(String current, String first) {
     return current.substring(start, end);
   }
 
-  private static List<MatchResult> decimalTypes(String signature) {
-    return TOKEN.matcher(signature).results().filter(it -> it.group(1) != null).toList();
+  private static List<MatchResult> sizedTypes(String signature) {
+    return TOKEN.matcher(signature).results().filter(it -> it.group(2) != null).toList();
   }
 
   private static String withoutSizes(String signature) {
@@ -131,7 +140,7 @@ record StoredSignature(String current, String first) {
           if (it.group(3) != null) {
             return new BigDecimal(it.group(3)).stripTrailingZeros().toPlainString();
           }
-          return it.group(1) != null ? "DECIMAL" : "$0";
+          return it.group(2) != null ? it.group().substring(0, it.group().indexOf('(')) : "$0";
         });
   }
 }

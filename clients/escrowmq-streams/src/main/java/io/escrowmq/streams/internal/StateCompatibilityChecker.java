@@ -119,7 +119,7 @@ public final class StateCompatibilityChecker {
    *     renamed join would lose its buffered events
    */
   public void adopt(Optional<Open.StoredSteps> application) {
-Open.StoredSteps stored = application.orElse(Open.StoredSteps.NONE);
+    Open.StoredSteps stored = application.orElse(Open.StoredSteps.NONE);
     Map<String, Plan.Step> known = byName(stored);
     unnamedJoins.stream()
         .filter(it -> !known.containsKey(it))

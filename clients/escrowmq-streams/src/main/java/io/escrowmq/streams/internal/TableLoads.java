@@ -55,8 +55,7 @@ public final class TableLoads {
     long next = loads.values().stream().mapToLong(Load::number).max().orElse(0) + 1;
     loads.keySet().retainAll(stores.keySet());
     stores.forEach((name, store) -> {
-      boolean added =
-          !isFirstStart && current.stream().noneMatch(it -> it.name().equals(name));
+      boolean added = !isFirstStart && current.stream().noneMatch(it -> it.name().equals(name));
       if (added || store.revision() != loads.getOrDefault(name, Load.FIRST).revision()) {
         loads.put(name, new Load(next, store.revision()));
         step = new Plan.Step(STEP_PREFIX + next, signature(), false);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     queues must be merged by arrival
  * @param commutative whether each step has the same results for any order of its events, given the
  *     watermark at each event's arrival
- * @param adapt receives the steps that the brokers have stored, if the application exists, and returns
- *     this topology adjusted to their state; throws if the state is incompatible
+ * @param adapt receives the steps that the brokers have stored, if the application exists, and
+ *     returns this topology adjusted to their state; throws if the state is incompatible
  */
 public record CompiledTopology(
     String application,

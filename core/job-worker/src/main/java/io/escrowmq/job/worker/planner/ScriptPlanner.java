@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,10 +145,14 @@ public final class ScriptPlanner {
             script.inputTopics(), script.outputTopics(), deliveries, script.stateSignatures()),
         script.unboundedState(),
         warnings,
-        planned(script.stateChange()));
+        planned(script.stateChange(), continued));
   }
 
-  private static PlannedChange planned(SqlStateChange change) {
+  private PlannedChange planned(SqlStateChange change, @Nullable StoredJob continued) {
+    List<String> operands = new ArrayList<>(change.partialOperands());
+    if (continued != null && !operands.isEmpty()) {
+      operands.removeAll(acceptedOperands(continued));
+    }
     return new PlannedChange(
         change.conflicts(),
         change.emptySteps().stream()
@@ -156,7 +161,19 @@ public final class ScriptPlanner {
         change.loadedTopics(),
         change.versionedTopics(),
         change.replacedJoins(),
-        change.partialOperands());
+        operands);
+  }
+
+  /** Returns the added aggregates on which the stored version already depends. */
+  private List<String> acceptedOperands(StoredJob job) {
+    try {
+      return Sql.compile(job.name(), job.script(), functions, job.plan().stateSignatures())
+          .stateChange()
+          .partialOperands();
+    } catch (SqlScriptException e) {
+      log.warn("the stored script of job {} no longer compiles: {}", job.name(), e.getMessage());
+      return List.of();
+    }
   }
 
   private static JobDelivery delivery(SqlOutput output) {
