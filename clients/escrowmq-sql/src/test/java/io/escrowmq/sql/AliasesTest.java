@@ -29,6 +29,7 @@ class AliasesTest {
           a.k AS k FROM a $RANK (PARTITION BY k ORDER BY ts) = 1 | ax,bx
           SUM(n) AS n $TOTALS $RANK (PARTITION BY $W ORDER BY SUM(n) DESC) = 1 | 5
           SUM(n) AS n $TOTALS $RANK (PARTITION BY $W ORDER BY n DESC) = 1 | 5
+          window_start AS ts, k $TOTALS $RANK (PARTITION BY ts, window_end ORDER BY k) = 1 | 1970-01-01T00:00:00Z ax
           RIGHT(k, 1) AS k, SUM(n) AS n $TOTALS | x 5,x 4
           RIGHT(k, 1) AS k, SUM(n) AS n $TOTALS HAVING k = 'bx' AND SUM(n) > 0 | x 4
           """)

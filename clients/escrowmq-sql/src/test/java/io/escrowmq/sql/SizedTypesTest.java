@@ -55,7 +55,7 @@ class SizedTypesTest {
           ARRAY[t0, t6][2] => 2026-01-31T12:00:00.123456Z
           t6 - INTERVAL '0.1' SECOND => 2026-01-31T12:00:00.023456Z
           t6 + INTERVAL '1' MONTH => 2026-02-28T12:00:00.123456Z
-          t0 + INTERVAL '0.1' SECOND => error: higher precision
+          t0 + INTERVAL '0.1' SECOND => refused: higher precision
           TIMESTAMPADD(HOUR, 0, t6) => 2026-01-31T12:00:00.123456Z
           TIMESTAMPADD(MILLISECOND, 1, t6) => 2026-01-31T12:00:00.124456Z
           TIMESTAMPADD(MICROSECOND, 1, t3) => 2026-01-31T12:00:00.123001Z
@@ -149,6 +149,15 @@ class SizedTypesTest {
         .singleElement()
         .asString()
         .contains("23:59:59.999Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {
+    "TO_TIMESTAMP_LTZ(ABS(n), 6) = TIMESTAMP '1970-01-01 00:00:00.000001'",
+    "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TO_TIMESTAMP('2026-01-01 00:00:00.000000001')) = n"})
+  void aFinerUnitAlsoKeepsTheDigitsOfText(String condition) {
+    ScriptRun run = ScriptRun.of("SET 'table.local-time-zone' = 'UTC'; CREATE TABLE t (n BIGINT); INSERT INTO o SELECT n FROM t WHERE " + condition);
+    assertThat(run.send("t", "{'n':1}").read("o")).containsExactly("{'n':1}");
   }
 
   @Test

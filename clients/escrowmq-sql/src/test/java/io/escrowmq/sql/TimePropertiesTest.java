@@ -39,6 +39,7 @@ class TimePropertiesTest {
         "TUMBLE((SELECT n, window_time AS wt, ts FROM firsts), $HOURS) GROUP BY $W",
         "(WITH j AS (SELECT l.* FROM w l JOIN totals r ON $SAME) SELECT * FROM j) GROUP BY $W",
         "(WITH j AS (SELECT l.* FROM firsts l LEFT JOIN rates FOR SYSTEM_TIME AS OF PROCTIME() r ON l.k = r.k) SELECT * FROM j) GROUP BY $W",
+        "(WITH p AS (SELECT * FROM w QUALIFY ROW_NUMBER() OVER (PARTITION BY $W ORDER BY ts DESC) = 1) SELECT * FROM p UNION ALL SELECT * FROM firsts WHERE n = 1) GROUP BY $W",
         "firsts GROUP BY ()"
       })
   void firstAndLastValuesGoByTheOriginalEventTime(String source) {
@@ -64,6 +65,8 @@ class TimePropertiesTest {
           LAST_VALUE(l.n) AS v FROM firsts l JOIN rates FOR SYSTEM_TIME AS OF PROCTIME() r ON l.k = r.k GROUP BY $W => same time
           LAST_VALUE(total) AS v FROM TUMBLE((SELECT total, window_time AS wt FROM totals), $HOURS) GROUP BY $W => all keys
           k, LAST_VALUE(total) AS v FROM (SELECT * FROM totals UNION ALL SELECT * FROM totals) GROUP BY k => same time
+          s, k, LAST_VALUE(total) AS v FROM (SELECT 'a' AS s, * FROM totals UNION ALL (SELECT 'b', * FROM totals UNION ALL SELECT 'a', * FROM totals)) GROUP BY s, k => same time
+          LAG(total) OVER (ORDER BY window_time) AS v FROM totals WHERE k = 'x' OR k = 'y' => OVER reads
           LAG(n) OVER (PARTITION BY k ORDER BY window_time) AS v FROM firsts => OVER reads
           LAST_VALUE(total) OVER (ORDER BY window_time) AS v FROM totals => OVER reads
           k, n FROM firsts QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY window_time DESC) = 1 => OVER reads
@@ -87,6 +90,8 @@ class TimePropertiesTest {
       strings = {
         "LAST_VALUE(total) AS v FROM TUMBLE((SELECT k, total, window_time AS wt FROM totals), $HOURS) GROUP BY k, $W",
         "LAG(total) OVER (PARTITION BY k ORDER BY window_time) AS v, SUM(total) OVER (ORDER BY window_time) AS s FROM totals",
+        "LAG(total) OVER (ORDER BY window_time) AS v FROM totals WHERE k = 'x' AND total > 0",
+        "s, k, LAST_VALUE(total) AS v FROM (SELECT 1 AS s, * FROM totals UNION ALL SELECT 2, * FROM totals) GROUP BY s, k",
         "LAG(n) OVER (ORDER BY window_time, ts) AS v FROM firsts",
         "r.k, LAST_VALUE(l.total) AS v FROM totals l JOIN totals r ON $SAME AND l.k = r.k GROUP BY r.k",
         "LAST_VALUE(k) AS v FROM (SELECT * FROM totals QUALIFY ROW_NUMBER() OVER (PARTITION BY $W ORDER BY total) = 1)",

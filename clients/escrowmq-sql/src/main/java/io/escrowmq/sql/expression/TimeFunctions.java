@@ -102,7 +102,6 @@ final class TimeFunctions {
           case "HOUR" -> ZonedDateTime::getHour;
           case "MINUTE" -> ZonedDateTime::getMinute;
           case "SECOND" -> ZonedDateTime::getSecond;
-
           case "EPOCH" -> ZonedDateTime::toEpochSecond;
           default ->
               throw call.refuse(
@@ -147,6 +146,10 @@ final class TimeFunctions {
     }
     Calendar calendar = Calendar.of(call, time, unit.isDateBased());
     long unitMs = unit.getDuration().toMillis() * sign;
+    if (!calendar.isDate() && unit.equals(ChronoUnit.MILLIS) && call.isConstant(amount)) {
+      // Refuses a fraction of a second that would fail every row.
+      calendar.value(calendar.time(Long.parseLong(call.constant(amount)) % 1_000), call.resultType());
+    }
     if (!calendar.isDate()
         && unit.isTimeBased()
         && unitMs != 0

@@ -1,5 +1,8 @@
 package io.escrowmq.sql.operator;
 
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.rex.RexCall;
+import java.util.List;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.Optional;
@@ -41,6 +44,17 @@ final class FilterTranslator implements OperatorTranslator {
               }
               return passes;
             }),
-        input.columns());
+        input.columns()).withTies(input.ties().within(fixedOrigins(input, condition, context)));
+  }
+
+  /** Returns the origins of the expressions that the condition equates with a literal. */
+  private static List<String> fixedOrigins(Relation input, RexNode condition, TranslationContext context) {
+    return RelOptUtil.conjunctions(condition).stream()
+        .filter(it -> it.isA(SqlKind.EQUALS))
+        .map(it -> ((RexCall) it).getOperands())
+        .filter(operands -> operands.stream().anyMatch(it -> it.isA(SqlKind.LITERAL)))
+        .flatMap(List::stream)
+        .map(it -> context.origin(it, input.columns()))
+        .toList();
   }
 }

@@ -12,10 +12,11 @@ import java.util.stream.Stream;
  * @param uniqueKeys the keys that identify a row within its window, each as the {@linkplain
  *     RelationColumn#origin origins} of its columns
  * @param ofTotals whether the rows are results of aggregates, which have no finer time
+ * @param atWindowEnds whether the rows have the times of their windows, so that even a window's only row ties with the rows of another input
  */
-record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
+record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindowEnds) {
   /** Each row has its own event time. */
-  static final TimeTies NONE = new TimeTies(List.of(List.of()), false);
+  static final TimeTies NONE = new TimeTies(List.of(List.of()), false, false);
 
   /** No known key identifies a row. */
   static final TimeTies UNKEYED = new TimeTies(List.of(), false);
@@ -24,6 +25,10 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
 
   TimeTies {
     uniqueKeys = uniqueKeys.stream().distinct().limit(MAX_KEYS).toList();
+  }
+
+  TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
+    this(uniqueKeys, ofTotals, true);
   }
 
   /** Whether the event time orders the rows that agree in the given expressions. */
@@ -36,14 +41,14 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
   }
 
   TimeTies withKey(List<String> origins) {
-    return new TimeTies(concat(uniqueKeys, List.of(origins)), ofTotals);
+    return new TimeTies(concat(uniqueKeys, List.of(origins)), ofTotals, atWindowEnds);
   }
 
   /** Returns the ties of rows that need a key of each of two inputs. */
   TimeTies and(TimeTies other) {
     List<List<String>> keys = new ArrayList<>();
     uniqueKeys.forEach(own -> other.uniqueKeys.forEach(it -> keys.add(concat(own, it))));
-    return new TimeTies(keys, ofTotals && other.ofTotals);
+    return new TimeTies(keys, ofTotals && other.ofTotals, atWindowEnds || other.atWindowEnds);
   }
 
   /** Returns the ties among the rows that agree in the given expressions. */
@@ -52,7 +57,7 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
         uniqueKeys.stream()
             .map(key -> key.stream().filter(it -> !origins.contains(it)).toList())
             .toList(),
-        ofTotals);
+        ofTotals, atWindowEnds);
   }
 
   /** Follows columns that a step has given other origins. */
@@ -63,7 +68,7 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
             .filter(origins::containsAll)
             .map(key -> key.stream().map(it -> after.get(origins.indexOf(it)).origin()).toList())
             .toList(),
-        ofTotals);
+        ofTotals, atWindowEnds);
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -1,5 +1,8 @@
 package io.escrowmq.sql.operator;
 
+import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.util.Collections;
 import io.escrowmq.sql.expression.TypeConverter;
 import io.escrowmq.sql.row.RowFormat;
 import java.util.ArrayList;
@@ -17,6 +20,8 @@ import org.apache.calcite.util.ImmutableBitSet;
  * role in all inputs.
  */
 final class UnionTranslator implements OperatorTranslator {
+  private static final Predicate<String> IS_CONSTANT = Pattern.compile("'.*|-?\\d+|true|false").asMatchPredicate();
+
   @Override
   public Optional<Relation> translate(
       RelNode node, ImmutableBitSet needed, TranslationContext context) {
@@ -72,18 +77,25 @@ final class UnionTranslator implements OperatorTranslator {
         left.ties()
             .renamed(left.columns(), columns)
             .and(right.ties().renamed(right.columns(), columns));
-    if (left.ties().equals(TimeTies.NONE) && right.ties().equals(TimeTies.NONE)) {
+    if (!left.ties().atWindowEnds() && !right.ties().atWindowEnds()) {
       return ties;
     }
     List<List<String>> labels = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
-      String first = left.columns().get(i).origin();
-      String second = right.columns().get(i).origin();
-      if (first.startsWith("'") && second.startsWith("'") && !first.contains(second)) {
+      if (areDifferentConstants(left.columns().get(i), right.columns().get(i))) {
         labels.add(List.of(columns.get(i).origin()));
       }
     }
     return ties.and(new TimeTies(labels, true));
+  }
+
+  /** The origin of a column lists its expression in each input of an earlier union. */
+  private static boolean areDifferentConstants(RelationColumn left, RelationColumn right) {
+    List<String> first = List.of(left.origin().split(" \\| ", -1));
+    List<String> second = List.of(right.origin().split(" \\| ", -1));
+    return Collections.disjoint(first, second)
+        && first.stream().allMatch(IS_CONSTANT)
+        && second.stream().allMatch(IS_CONSTANT);
   }
 
   private static RelationColumn ofDifferentRoles(

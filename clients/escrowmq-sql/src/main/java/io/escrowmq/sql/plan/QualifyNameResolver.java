@@ -1,5 +1,6 @@
 package io.escrowmq.sql.plan;
 
+import java.util.List;
 import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
 import org.apache.calcite.sql.SqlCall;
@@ -57,7 +58,9 @@ final class QualifyNameResolver extends SqlShuttle {
     if (isTotal && inAggregate) {
       return input.fullyQualify(name).identifier;
     }
-    if (!isTotal || isGrouped(name)) {
+    // After GROUP BY, an input column can be read only in an aggregate or as part of a key.
+    SqlNodeList group = select.getGroup();
+    if (group == null ? !isTotal : inAggregate || mentions(group, name)) {
       defects.add(
           ScriptPosition.of(name),
           "in QUALIFY, %s is ambiguous, because it is both an input column and an alias; write the table's name before the column, as in t.%1$s, or choose another alias"
@@ -93,9 +96,11 @@ final class QualifyNameResolver extends SqlShuttle {
             || call.getOperandList().stream().anyMatch(this::containsAggregate));
   }
 
-  private boolean isGrouped(SqlIdentifier name) {
-    return select.getGroup() != null
-        && select.getGroup().stream().anyMatch(it -> hasName(it, name));
+  private static boolean mentions(List<SqlNode> expressions, SqlIdentifier name) {
+    return expressions.stream().anyMatch(it ->
+        (it instanceof SqlIdentifier column && column.names.contains(name.getSimple()))
+            || (it instanceof SqlNodeList list && mentions(list, name))
+            || (it instanceof SqlCall call && mentions(call.getOperandList(), name)));
   }
 
   private static boolean hasName(SqlNode node, SqlIdentifier name) {

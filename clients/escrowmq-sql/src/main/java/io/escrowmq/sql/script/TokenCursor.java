@@ -1,5 +1,6 @@
 package io.escrowmq.sql.script;
 
+import java.util.Locale;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import java.util.ArrayList;
@@ -99,16 +100,40 @@ final class TokenCursor {
     return Integer.parseInt(text);
   }
 
-  /** Returns the highest p of a TIMESTAMP(p) anywhere in the script, and at least 3. */
+  /** Returns the most decimal places of a second that a type or a unit in the script has, and at least 3. */
   int highestTimePrecision() {
     return IntStream.range(2, tokens.size())
-        .filter(i ->
-            tokens.get(i - 1).is("(") && tokens.get(i - 2).text().matches("(?i)TIMESTAMP(_LTZ)?"))
-        .mapToObj(i -> tokens.get(i).text())
-        .filter(it -> it.matches("[4-9]"))
-        .mapToInt(Integer::parseInt)
-        .max()
-        .orElse(SqlTypes.MILLIS_PRECISION);
+        .filter(i -> tokens.get(i - 1).is("("))
+        .map(this::timePrecisionOfCall)
+        .reduce(SqlTypes.MILLIS_PRECISION, Math::max);
+  }
+
+  private int timePrecisionOfCall(int firstArgument) {
+    return switch (tokens.get(firstArgument - 2).text().toUpperCase(Locale.ROOT)) {
+      case "TIMESTAMP", "TIMESTAMP_LTZ", "TO_TIMESTAMP_LTZ" -> {
+        String digits = textBeforeClosingParenthesis(firstArgument);
+        yield digits.matches("[4-9]") ? Integer.parseInt(digits) : 0;
+      }
+      case "TIMESTAMPADD", "TIMESTAMPDIFF" ->
+          switch (tokens.get(firstArgument).text().toUpperCase(Locale.ROOT)) {
+            case "MICROSECOND" -> 6;
+            case "NANOSECOND" -> 9;
+            default -> 0;
+          };
+      default -> 0;
+    };
+  }
+
+  private String textBeforeClosingParenthesis(int firstArgument) {
+    int depth = 1;
+    for (int i = firstArgument; i < tokens.size(); i++) {
+      depth += tokens.get(i).is("(") ? 1 : 0;
+      depth -= tokens.get(i).is(")") ? 1 : 0;
+      if (depth == 0) {
+        return tokens.get(i - 1).text();
+      }
+    }
+    return "";
   }
 
   void skipComment() {
