@@ -120,6 +120,31 @@ class TimePropertiesTest {
     assertThat(ofTotals.warnings()).anyMatch(it -> it.contains("LISTAGG reads"));
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+          k | total FROM totals | 1 | true
+          k, e | total FROM totals | 0 | false
+          k, s | total FROM totals | 0 | false
+          k | n FROM firsts | 0 | true
+          v | ROW_NUMBER() OVER (PARTITION BY $W ORDER BY total) AS r FROM totals QUALIFY r <= 3 | 1 | true
+          k | SUM(total) OVER (PARTITION BY k ORDER BY window_time) FROM totals | 0 | false
+          k | SUM(n) FROM TUMBLE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY k, $W | 0 | false
+          k, s | SUM(n) FROM CUMULATE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' HOUR, INTERVAL '1' DAY) WHERE ts > window_start GROUP BY k, $W | 1 | true
+          """)
+  void aKeyThatCouldEndWithAnOlderWindowIsReported(String key, String query, int defects, boolean isReported) {
+    String table = "CREATE TABLE results (k STRING, s TIMESTAMP(3), e TIMESTAMP(3), v BIGINT, PRIMARY KEY (" + key + ") NOT ENFORCED);";
+    CompiledScript script = TimedQueryRun.compile(VIEWS + table, expand("SELECT k, $W, " + query));
+    assertThat(script.defects()).hasSize(defects);
+    assertThat(script.warnings().stream().anyMatch(it -> it.contains("older window"))).isEqualTo(isReported);
+  }
+
+  @Test
+  void aFinalRankingKeepsTheNewestWindowOfAKey() {
+    TimedQueryRun run = TimedQueryRun.of(VIEWS, "SELECT k, total FROM totals QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY window_end DESC) = 1");
+    run.send("a", IntStream.range(0, 12).mapToObj(i -> "x " + i + " " + i * 60).toArray(String[]::new));
+    assertThat(run.finalResults()).endsWith("x 11");
+  }
+
   @Test
   void aRankingByOneBoundGetsAWarning() {
     CompiledScript script =

@@ -1,5 +1,6 @@
 package io.escrowmq.sql.operator;
 
+import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
@@ -39,6 +40,37 @@ final class TimePropertyChecker {
           clause
               + " has only a part of a window, so each row updates the result; for one result per window, use the unchanged window_start and window_end");
     }
+  }
+
+  /**
+   * Checks an output whose key can get the results of several windows. The key of totals recurs in each window, whereas the key of other rows may be unique.
+   */
+  void checkOutputKey(String table, List<Integer> key, boolean isPrimary) {
+    WindowSpec window = input.window();
+    if (window == null
+        || !window.closed()
+        || key.isEmpty()
+        || input.ties().emission() != TimeTies.Emission.WINDOWS_IN_ANY_ORDER
+        || input.select(key).stream().anyMatch(it -> identifies(it, window))) {
+      return;
+    }
+    String reason =
+        "windows that close together reach " + table + " in any order, so a key can end with the result of an older window;"
+            + " add window_end to the key, or keep the newest result with QUALIFY ROW_NUMBER() OVER (PARTITION BY key ORDER BY window_end DESC) = 1";
+    if (isPrimary && input.ties().ofTotals()) {
+      context.defects().add(position, reason);
+    } else {
+      context.warn(position, reason);
+    }
+  }
+
+  /** A value that is computed from both bounds has no window source, but its origin names them. */
+  private static boolean identifies(RelationColumn column, WindowSpec window) {
+    return switch (column.windowSource()) {
+      case WINDOW_START -> !window.grid().cumulative();
+      case WINDOW_END, WINDOW_TIME -> true;
+      default -> column.origin().contains("window_end(") && !column.origin().startsWith("ROW_NUMBER");
+    };
   }
 
   /** Checks OVER or a pattern whose only order is the event time. */

@@ -1,5 +1,6 @@
 package io.escrowmq.sql.operator;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,14 +13,22 @@ import java.util.stream.Stream;
  * @param uniqueKeys the keys that identify a row within its window, each as the {@linkplain
  *     RelationColumn#origin origins} of its columns
  * @param ofTotals whether the rows are results of aggregates, which have no finer time
- * @param atWindowEnds whether the rows have the times of their windows, so that even a window's only row ties with the rows of another input
  */
-record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindowEnds) {
+record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, Emission emission) {
+  /** When rows are emitted, from the strongest order to the weakest. */
+  enum Emission {
+    AT_OWN_TIME,
+    /** One task closes all windows of a key. Even a window's only row ties with the rows of another input. */
+    WINDOWS_IN_ORDER,
+    /** The window is part of the step's key, so different tasks close the windows of a group. */
+    WINDOWS_IN_ANY_ORDER
+  }
+
   /** Each row has its own event time. */
-  static final TimeTies NONE = new TimeTies(List.of(List.of()), false, false);
+  static final TimeTies NONE = new TimeTies(List.of(List.of()), false, Emission.AT_OWN_TIME);
 
   /** No known key identifies a row. */
-  static final TimeTies UNKEYED = new TimeTies(List.of(), false);
+  static final TimeTies UNKEYED = new TimeTies(List.of(), false, Emission.WINDOWS_IN_ANY_ORDER);
 
   private static final int MAX_KEYS = 16;
 
@@ -27,8 +36,13 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindo
     uniqueKeys = uniqueKeys.stream().distinct().limit(MAX_KEYS).toList();
   }
 
-  TimeTies(List<List<String>> uniqueKeys, boolean ofTotals) {
-    this(uniqueKeys, ofTotals, true);
+  boolean atWindowEnds() {
+    return emission != Emission.AT_OWN_TIME;
+  }
+
+  /** Follows a step that changes the order of closed windows. */
+  TimeTies emitted(Emission order) {
+    return atWindowEnds() ? new TimeTies(uniqueKeys, ofTotals, order) : this;
   }
 
   /** Whether the event time orders the rows that agree in the given expressions. */
@@ -41,14 +55,14 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindo
   }
 
   TimeTies withKey(List<String> origins) {
-    return new TimeTies(concat(uniqueKeys, List.of(origins)), ofTotals, atWindowEnds);
+    return new TimeTies(concat(uniqueKeys, List.of(origins)), ofTotals, emission);
   }
 
   /** Returns the ties of rows that need a key of each of two inputs. */
   TimeTies and(TimeTies other) {
     List<List<String>> keys = new ArrayList<>();
     uniqueKeys.forEach(own -> other.uniqueKeys.forEach(it -> keys.add(concat(own, it))));
-    return new TimeTies(keys, ofTotals && other.ofTotals, atWindowEnds || other.atWindowEnds);
+    return new TimeTies(keys, ofTotals && other.ofTotals, Collections.max(List.of(emission, other.emission)));
   }
 
   /** Returns the ties among the rows that agree in the given expressions. */
@@ -57,7 +71,7 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindo
         uniqueKeys.stream()
             .map(key -> key.stream().filter(it -> !origins.contains(it)).toList())
             .toList(),
-        ofTotals, atWindowEnds);
+        ofTotals, emission);
   }
 
   /** Follows columns that a step has given other origins. */
@@ -68,7 +82,7 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, boolean atWindo
             .filter(origins::containsAll)
             .map(key -> key.stream().map(it -> after.get(origins.indexOf(it)).origin()).toList())
             .toList(),
-        ofTotals, atWindowEnds);
+        ofTotals, emission);
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -92,7 +92,7 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
             0,
             requireNonNull(relation.window()).asClosed(),
             null,
-            relation.ties().withKey(key)),
+            relation.ties().withKey(key).emitted(TimeTies.Emission.WINDOWS_IN_ANY_ORDER)),
         input.stored());
   }
 

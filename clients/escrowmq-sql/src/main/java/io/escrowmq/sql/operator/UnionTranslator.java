@@ -86,7 +86,7 @@ final class UnionTranslator implements OperatorTranslator {
         labels.add(List.of(columns.get(i).origin()));
       }
     }
-    return ties.and(new TimeTies(labels, true));
+    return ties.and(new TimeTies(labels, true, ties.emission()));
   }
 
   /** The origin of a column lists its expression in each input of an earlier union. */
