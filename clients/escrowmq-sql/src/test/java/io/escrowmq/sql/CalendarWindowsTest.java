@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +53,7 @@ class CalendarWindowsTest {
     return time.getEpochSecond();
   }
 
+  @Tag("campaign")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -60,17 +62,28 @@ class CalendarWindowsTest {
           Europe/Berlin | TUMBLE 2 HOUR | 2026-03-28T18:00 | PT2H | PT2H
           Europe/Berlin | TUMBLE 2 HOUR | 2026-10-24T18:00 | PT2H | PT2H
           Europe/Berlin | TUMBLE 7 DAY, 4 DAY | 2026-03-02T00:00 | P7D | P7D
-          Europe/Berlin | TUMBLE 1 DAY, 2:30 HOUR TO MINUTE | 2026-03-25T02:30 | P1D | P1D
           Europe/Berlin | TUMBLE 1 DAY, 2:30 HOUR TO MINUTE | 2026-10-20T02:30 | P1D | P1D
           America/New_York | TUMBLE 1 DAY, -7 HOUR | 2026-10-28T17:00 | P1D | P1D
           America/Havana | TUMBLE 1 MONTH | 2026-01-01T00:00 | P1M | P1M
           Europe/London | TUMBLE 1 YEAR, 3 MONTH + 5 DAY | 2014-04-06T00:00 | P1Y | P1Y
           Australia/Lord_Howe | TUMBLE 1 HOUR | 2026-04-04T22:00 | PT1H | PT1H
-          Asia/Kolkata | HOP 1 MONTH, 1 QUARTER, 6 HOUR | 2023-10-01T06:00 | P1M | P3M
           Europe/Berlin | HOP 1 DAY, 1 WEEK | 2026-10-20T00:00 | P1D | P7D
-          Europe/Berlin | CUMULATE 2 HOUR, 1 DAY, 18 HOUR | 2026-10-24T18:00 | PT2H | P1D
           Europe/Berlin | CUMULATE 1 DAY, 1 MONTH | 2026-03-01T00:00 | P1D | P1M
           Europe/Berlin | CUMULATE 1 MONTH, 1 QUARTER | 2026-01-01T00:00 | P1M | P3M
+          """)
+  void furtherZonesAndLengthsEqualARecount(
+      ZoneId zone, String call, LocalDateTime origin, String step, String size) {
+    totalsJoinedWithTopRowsEqualARecountAcrossRestarts(zone, call, origin, step, size);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Europe/Berlin | TUMBLE 1 DAY, 2:30 HOUR TO MINUTE | 2026-03-25T02:30 | P1D | P1D
+          Asia/Kolkata | HOP 1 MONTH, 1 QUARTER, 6 HOUR | 2023-10-01T06:00 | P1M | P3M
+          Europe/Berlin | CUMULATE 2 HOUR, 1 DAY, 18 HOUR | 2026-10-24T18:00 | PT2H | P1D
           """)
   void totalsJoinedWithTopRowsEqualARecountAcrossRestarts(
       ZoneId zone, String call, LocalDateTime origin, String step, String size) {

@@ -152,11 +152,16 @@ class SizedTypesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
-    "TO_TIMESTAMP_LTZ(ABS(n), 6) = TIMESTAMP '1970-01-01 00:00:00.000001'",
-    "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TO_TIMESTAMP('2026-01-01 00:00:00.000000001')) = n"})
+  @ValueSource(
+      strings = {
+        "TO_TIMESTAMP_LTZ(ABS(n), 6) = TIMESTAMP '1970-01-01 00:00:00.000001'",
+        "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TO_TIMESTAMP('2026-01-01 00:00:00.000000001')) = n"
+      })
   void aFinerUnitAlsoKeepsTheDigitsOfText(String condition) {
-    ScriptRun run = ScriptRun.of("SET 'table.local-time-zone' = 'UTC'; CREATE TABLE t (n BIGINT); INSERT INTO o SELECT n FROM t WHERE " + condition);
+    ScriptRun run =
+        ScriptRun.of(
+            "SET 'table.local-time-zone' = 'UTC'; CREATE TABLE t (n BIGINT); INSERT INTO o SELECT n FROM t WHERE "
+                + condition);
     assertThat(run.send("t", "{'n':1}").read("o")).containsExactly("{'n':1}");
   }
 

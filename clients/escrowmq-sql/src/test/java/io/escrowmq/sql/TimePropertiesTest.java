@@ -121,7 +121,10 @@ class TimePropertiesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           k | total FROM totals | 1 | true
           k, e | total FROM totals | 0 | false
           k, s | total FROM totals | 0 | false
@@ -131,17 +134,26 @@ class TimePropertiesTest {
           k | SUM(n) FROM TUMBLE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY k, $W | 0 | false
           k, s | SUM(n) FROM CUMULATE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' HOUR, INTERVAL '1' DAY) WHERE ts > window_start GROUP BY k, $W | 1 | true
           """)
-  void aKeyThatCouldEndWithAnOlderWindowIsReported(String key, String query, int defects, boolean isReported) {
-    String table = "CREATE TABLE results (k STRING, s TIMESTAMP(3), e TIMESTAMP(3), v BIGINT, PRIMARY KEY (" + key + ") NOT ENFORCED);";
+  void aKeyThatCouldEndWithAnOlderWindowIsReported(
+      String key, String query, int defects, boolean isReported) {
+    String table =
+        "CREATE TABLE results (k STRING, s TIMESTAMP(3), e TIMESTAMP(3), v BIGINT, PRIMARY KEY ("
+            + key
+            + ") NOT ENFORCED);";
     CompiledScript script = TimedQueryRun.compile(VIEWS + table, expand("SELECT k, $W, " + query));
     assertThat(script.defects()).hasSize(defects);
-    assertThat(script.warnings().stream().anyMatch(it -> it.contains("older window"))).isEqualTo(isReported);
+    assertThat(script.warnings().stream().anyMatch(it -> it.contains("older window")))
+        .isEqualTo(isReported);
   }
 
   @Test
   void aFinalRankingKeepsTheNewestWindowOfAKey() {
-    TimedQueryRun run = TimedQueryRun.of(VIEWS, "SELECT k, total FROM totals QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY window_end DESC) = 1");
-    run.send("a", IntStream.range(0, 12).mapToObj(i -> "x " + i + " " + i * 60).toArray(String[]::new));
+    TimedQueryRun run =
+        TimedQueryRun.of(
+            VIEWS,
+            "SELECT k, total FROM totals QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY window_end DESC) = 1");
+    run.send(
+        "a", IntStream.range(0, 12).mapToObj(i -> "x " + i + " " + i * 60).toArray(String[]::new));
     assertThat(run.finalResults()).endsWith("x 11");
   }
 

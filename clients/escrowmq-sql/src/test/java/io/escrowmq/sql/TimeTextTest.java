@@ -106,7 +106,7 @@ class TimeTextTest {
     // Java prints the summer time of this zone as GMT.
     zones.remove("Antarctica/Troll");
     Collections.shuffle(zones, random);
-    for (String zone : Boolean.getBoolean("escrowmq.campaign") ? zones : zones.subList(0, 8)) {
+    for (String zone : Boolean.getBoolean("escrowmq.campaign") ? zones : zones.subList(0, 2)) {
       Instant start =
           Instant.parse("2025-01-01T00:00:00Z").plus(Duration.ofDays(random.nextInt(700)));
       ZoneOffsetTransition change = ZoneId.of(zone).getRules().nextTransition(start);

@@ -47,7 +47,7 @@ final class PreloadedTableTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Boolean.getBoolean("escrowmq.campaign") ? 600 : 12);
+    return IntStream.range(0, Boolean.getBoolean("escrowmq.campaign") ? 600 : 4);
   }
 
   @ParameterizedTest

@@ -148,7 +148,8 @@ final class TimeFunctions {
     long unitMs = unit.getDuration().toMillis() * sign;
     if (!calendar.isDate() && unit.equals(ChronoUnit.MILLIS) && call.isConstant(amount)) {
       // Refuses a fraction of a second that would fail every row.
-      calendar.value(calendar.time(Long.parseLong(call.constant(amount)) % 1_000), call.resultType());
+      calendar.value(
+          calendar.time(Long.parseLong(call.constant(amount)) % 1_000), call.resultType());
     }
     if (!calendar.isDate()
         && unit.isTimeBased()

@@ -205,7 +205,11 @@ final class AggregateTranslator implements OperatorTranslator {
       // A session's result has the time of its own last row.
       TimeTies ties =
           new TimeTies(
-              List.of(spec.kind() == WindowSpec.Kind.SESSION ? List.of() : uniqueKey), !calls.columns().isEmpty(), assignsWindows ? TimeTies.Emission.WINDOWS_IN_ORDER : TimeTies.Emission.WINDOWS_IN_ANY_ORDER);
+              List.of(spec.kind() == WindowSpec.Kind.SESSION ? List.of() : uniqueKey),
+              !calls.columns().isEmpty(),
+              assignsWindows
+                  ? TimeTies.Emission.WINDOWS_IN_ORDER
+                  : TimeTies.Emission.WINDOWS_IN_ANY_ORDER);
       return new Relation(rows, columns, 0, spec.asClosed(), null, ties);
     }
 

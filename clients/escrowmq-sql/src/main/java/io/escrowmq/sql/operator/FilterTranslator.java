@@ -1,16 +1,16 @@
 package io.escrowmq.sql.operator;
 
-import org.apache.calcite.sql.SqlKind;
-import org.apache.calcite.rex.RexCall;
-import java.util.List;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.script.ScriptPosition;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /** Translates WHERE and HAVING. */
@@ -34,21 +34,24 @@ final class FilterTranslator implements OperatorTranslator {
     Expression test = context.expressions().compile(condition);
     context.addToLineage(context.origin(condition, input.columns()));
     LongAdder filtered = context.filtered();
-    return input.with(
-        input
-            .rows()
-            .filter(row -> {
-              boolean passes = test.isTrue(row);
-              if (!passes) {
-                filtered.increment();
-              }
-              return passes;
-            }),
-        input.columns()).withTies(input.ties().within(fixedOrigins(input, condition, context)));
+    return input
+        .with(
+            input
+                .rows()
+                .filter(row -> {
+                  boolean passes = test.isTrue(row);
+                  if (!passes) {
+                    filtered.increment();
+                  }
+                  return passes;
+                }),
+            input.columns())
+        .withTies(input.ties().within(fixedOrigins(input, condition, context)));
   }
 
   /** Returns the origins of the expressions that the condition equates with a literal. */
-  private static List<String> fixedOrigins(Relation input, RexNode condition, TranslationContext context) {
+  private static List<String> fixedOrigins(
+      Relation input, RexNode condition, TranslationContext context) {
     return RelOptUtil.conjunctions(condition).stream()
         .filter(it -> it.isA(SqlKind.EQUALS))
         .map(it -> ((RexCall) it).getOperands())

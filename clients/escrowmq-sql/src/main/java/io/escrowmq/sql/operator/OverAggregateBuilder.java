@@ -88,7 +88,9 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
             input.isByArrival() ? relation.graceMs() : 0,
             relation.window(),
             null,
-            input.isByArrival() ? relation.ties() : relation.ties().emitted(TimeTies.Emission.WINDOWS_IN_ORDER));
+            input.isByArrival()
+                ? relation.ties()
+                : relation.ties().emitted(TimeTies.Emission.WINDOWS_IN_ORDER));
     return ResultIsolator.isolate(store, results, input.stored());
   }
 

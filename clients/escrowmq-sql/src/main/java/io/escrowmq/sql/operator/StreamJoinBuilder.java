@@ -58,7 +58,8 @@ record StreamJoinBuilder(
         leftPartners.and(second.ties().renamed(second.columns(), rightColumns)).uniqueKeys()) {
       ties = ties.withKey(key);
     }
-    return steps(first, second).withinWindows(window, columns, ties.emitted(TimeTies.Emission.WINDOWS_IN_ANY_ORDER));
+    return steps(first, second)
+        .withinWindows(window, columns, ties.emitted(TimeTies.Emission.WINDOWS_IN_ANY_ORDER));
   }
 
   /** Returns the ties among the rows of one side that have the same join key. */

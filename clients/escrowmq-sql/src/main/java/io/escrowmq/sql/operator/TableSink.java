@@ -69,7 +69,10 @@ public final class TableSink {
         ExpressionCompiler.rowOf(
             IntStream.range(0, table.columns().size()).mapToObj(this::value).toList());
     new TimePropertyChecker(result, position, context)
-        .checkOutputKey(table.name(), table.orderingKey().stream().map(targets::indexOf).toList(), !table.primaryKey().isEmpty());
+        .checkOutputKey(
+            table.name(),
+            table.orderingKey().stream().map(targets::indexOf).toList(),
+            !table.primaryKey().isEmpty());
   }
 
   public boolean isUpdating() {

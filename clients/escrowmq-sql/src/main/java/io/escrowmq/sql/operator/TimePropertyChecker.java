@@ -1,7 +1,7 @@
 package io.escrowmq.sql.operator;
 
-import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.operator.RelationColumn.Role;
+import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 
@@ -43,7 +43,8 @@ final class TimePropertyChecker {
   }
 
   /**
-   * Checks an output whose key can get the results of several windows. The key of totals recurs in each window, whereas the key of other rows may be unique.
+   * Checks an output whose key can get the results of several windows. The key of totals recurs in
+   * each window, whereas the key of other rows may be unique.
    */
   void checkOutputKey(String table, List<Integer> key, boolean isPrimary) {
     WindowSpec window = input.window();
@@ -55,7 +56,9 @@ final class TimePropertyChecker {
       return;
     }
     String reason =
-        "windows that close together reach " + table + " in any order, so a key can end with the result of an older window;"
+        "windows that close together reach "
+            + table
+            + " in any order, so a key can end with the result of an older window;"
             + " add window_end to the key, or keep the newest result with QUALIFY ROW_NUMBER() OVER (PARTITION BY key ORDER BY window_end DESC) = 1";
     if (isPrimary && input.ties().ofTotals()) {
       context.defects().add(position, reason);
@@ -69,7 +72,8 @@ final class TimePropertyChecker {
     return switch (column.windowSource()) {
       case WINDOW_START -> !window.grid().cumulative();
       case WINDOW_END, WINDOW_TIME -> true;
-      default -> column.origin().contains("window_end(") && !column.origin().startsWith("ROW_NUMBER");
+      default ->
+          column.origin().contains("window_end(") && !column.origin().startsWith("ROW_NUMBER");
     };
   }
 

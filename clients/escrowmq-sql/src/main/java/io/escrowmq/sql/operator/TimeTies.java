@@ -1,8 +1,8 @@
 package io.escrowmq.sql.operator;
 
-import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,7 +18,10 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, Emission emissi
   /** When rows are emitted, from the strongest order to the weakest. */
   enum Emission {
     AT_OWN_TIME,
-    /** One task closes all windows of a key. Even a window's only row ties with the rows of another input. */
+    /**
+     * One task closes all windows of a key. Even a window's only row ties with the rows of another
+     * input.
+     */
     WINDOWS_IN_ORDER,
     /** The window is part of the step's key, so different tasks close the windows of a group. */
     WINDOWS_IN_ANY_ORDER
@@ -62,7 +65,8 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, Emission emissi
   TimeTies and(TimeTies other) {
     List<List<String>> keys = new ArrayList<>();
     uniqueKeys.forEach(own -> other.uniqueKeys.forEach(it -> keys.add(concat(own, it))));
-    return new TimeTies(keys, ofTotals && other.ofTotals, Collections.max(List.of(emission, other.emission)));
+    return new TimeTies(
+        keys, ofTotals && other.ofTotals, Collections.max(List.of(emission, other.emission)));
   }
 
   /** Returns the ties among the rows that agree in the given expressions. */
@@ -71,7 +75,8 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, Emission emissi
         uniqueKeys.stream()
             .map(key -> key.stream().filter(it -> !origins.contains(it)).toList())
             .toList(),
-        ofTotals, emission);
+        ofTotals,
+        emission);
   }
 
   /** Follows columns that a step has given other origins. */
@@ -82,7 +87,8 @@ record TimeTies(List<List<String>> uniqueKeys, boolean ofTotals, Emission emissi
             .filter(origins::containsAll)
             .map(key -> key.stream().map(it -> after.get(origins.indexOf(it)).origin()).toList())
             .toList(),
-        ofTotals, emission);
+        ofTotals,
+        emission);
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -1,14 +1,14 @@
 package io.escrowmq.sql.operator;
 
-import java.util.regex.Pattern;
-import java.util.function.Predicate;
-import java.util.Collections;
 import io.escrowmq.sql.expression.TypeConverter;
 import io.escrowmq.sql.row.RowFormat;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Union;
 import org.apache.calcite.rel.type.RelDataType;
@@ -20,7 +20,8 @@ import org.apache.calcite.util.ImmutableBitSet;
  * role in all inputs.
  */
 final class UnionTranslator implements OperatorTranslator {
-  private static final Predicate<String> IS_CONSTANT = Pattern.compile("'.*|-?\\d+|true|false").asMatchPredicate();
+  private static final Predicate<String> IS_CONSTANT =
+      Pattern.compile("'.*|-?\\d+|true|false").asMatchPredicate();
 
   @Override
   public Optional<Relation> translate(

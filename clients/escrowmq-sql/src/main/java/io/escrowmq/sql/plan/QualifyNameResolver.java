@@ -1,8 +1,8 @@
 package io.escrowmq.sql.plan;
 
-import java.util.List;
 import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
+import java.util.List;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
@@ -97,10 +97,11 @@ final class QualifyNameResolver extends SqlShuttle {
   }
 
   private static boolean mentions(List<SqlNode> expressions, SqlIdentifier name) {
-    return expressions.stream().anyMatch(it ->
-        (it instanceof SqlIdentifier column && column.names.contains(name.getSimple()))
-            || (it instanceof SqlNodeList list && mentions(list, name))
-            || (it instanceof SqlCall call && mentions(call.getOperandList(), name)));
+    return expressions.stream()
+        .anyMatch(it ->
+            (it instanceof SqlIdentifier column && column.names.contains(name.getSimple()))
+                || (it instanceof SqlNodeList list && mentions(list, name))
+                || (it instanceof SqlCall call && mentions(call.getOperandList(), name)));
   }
 
   private static boolean hasName(SqlNode node, SqlIdentifier name) {

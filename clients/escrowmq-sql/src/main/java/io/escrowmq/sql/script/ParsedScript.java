@@ -6,8 +6,8 @@ import java.util.List;
  * A script's settings, and its other statements in order. Planning modifies the parsed queries in
  * place, so a {@code ParsedScript} must be planned only once.
  *
- * @param timePrecision the highest precision of the TIMESTAMP types and units that the script names, and at
- *     least 3
+ * @param timePrecision the highest precision of the TIMESTAMP types and units that the script
+ *     names, and at least 3
  */
 public record ParsedScript(
     ScriptSettings settings, List<ScriptStatement> statements, int timePrecision) {

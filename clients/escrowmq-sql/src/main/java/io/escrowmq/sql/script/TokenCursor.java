@@ -1,12 +1,12 @@
 package io.escrowmq.sql.script;
 
-import java.util.Locale;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
@@ -100,7 +100,10 @@ final class TokenCursor {
     return Integer.parseInt(text);
   }
 
-  /** Returns the most decimal places of a second that a type or a unit in the script has, and at least 3. */
+  /**
+   * Returns the most decimal places of a second that a type or a unit in the script has, and at
+   * least 3.
+   */
   int highestTimePrecision() {
     return IntStream.range(2, tokens.size())
         .filter(i -> tokens.get(i - 1).is("("))
