@@ -88,14 +88,18 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
             input.isByArrival() ? relation.graceMs() : 0,
             relation.window(),
             null,
-            input.isByArrival()
-                ? relation.ties()
-                : relation.ties().emitted(TimeTies.Emission.WINDOWS_IN_ORDER));
+            resultTies(relation));
     return ResultIsolator.isolate(store, results, input.stored());
   }
 
   private String origin(RexOver call) {
     return (call.isDistinct() ? "DISTINCT " : "") + input.origin(call);
+  }
+
+  private TimeTies resultTies(Relation relation) {
+    return input.isByArrival()
+        ? relation.ties()
+        : relation.ties().emitted(TimeTies.Emission.WINDOWS_IN_ORDER);
   }
 
   private RelDataType timeType() {
