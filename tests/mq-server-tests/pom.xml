@@ -82,6 +82,7 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-inbox</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
