@@ -16,7 +16,7 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 /** The kernel interface through which a listener's event loops use their sockets. */
 public enum Transport {
 
-  /** epoll on Linux for x86-64, otherwise Java's selector. */
+  /** epoll on Linux for x86-64 or ARM64, otherwise Java's selector. */
   AUTO,
 
   /** Linux's io_uring. */
@@ -52,7 +52,7 @@ public enum Transport {
         ErrorCode.INVALID_PARAMETER,
         "escrowmq.%s.transport is io_uring, which this process cannot use: %s"
             .formatted(protocol, cause.getMessage()),
-        ("Set escrowmq.%s.transport=auto. io_uring needs Linux 5.9 or newer on x86-64, the sysctl"
+        ("Set escrowmq.%s.transport=auto. io_uring needs Linux 5.9 or newer on x86-64 or ARM64, the sysctl"
                 + " kernel.io_uring_disabled=0, enough locked memory (ulimit -l), and in a"
                 + " container a seccomp profile that allows the io_uring system calls")
             .formatted(protocol),
