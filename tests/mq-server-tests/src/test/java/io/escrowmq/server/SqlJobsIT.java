@@ -253,7 +253,13 @@ final class SqlJobsIT {
     assertThat(server.admin("sql apply tax --yes -e", wider)).contains("COUNT()", "is NULL");
     server.send("sales", "{'k':'a','n':0.25}");
     server.awaitBodies("turnover", "{'n':1.5}", "{'c':null,'n':1.75}");
+    String dependent = wider.replace("* FROM summed", "c, n + c AS n FROM summed");
     server.admin("sql stop tax");
+    assertThat(server.mq(ADMIN, "sql apply tax --yes -e", dependent))
+        .startsWith("4 ")
+        .contains("depends on the added aggregate");
+    server.admin("sql apply tax --yes --allow-partial -e", dependent);
+    server.admin("sql apply tax -e", dependent);
   }
 
   /** Waits up to a minute for the broker's retention pass. */
@@ -288,6 +294,24 @@ final class SqlJobsIT {
     server.admin("sql start fees");
     server.awaitJob("fees", "PARKED", "without the missing messages");
     assertThat(server.admin("sql show fees")).doesNotContain("dead-letter");
+
+    server.admin("sql apply fees --yes -e", script.replaceFirst(" JOIN .*", ";"));
+    SqlTestServer.eventually(() ->
+        assertThat(
+                server
+                    .server()
+                    .node()
+                    .broker()
+                    .operations()
+                    .streamAdmin()
+                    .find("fees")
+                    .orElseThrow()
+                    .row()
+                    .formerInputs())
+            .contains("fees"));
+    assertThat(server.mq(ADMIN, "sql apply fees --yes -e", script))
+        .startsWith("4 ")
+        .contains("read topic fees again");
     server.admin("sql delete fees --yes");
   }
 

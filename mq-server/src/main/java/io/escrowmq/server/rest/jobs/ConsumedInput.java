@@ -123,8 +123,7 @@ final class ConsumedInput {
   }
 
   private Stream<EmptyStep> lateSteps(PlannedChange planned) {
-    return planned.emptySteps().stream()
-        .filter(it -> consumed(it.input()) > 0 || isFormerInput(it.input()));
+    return planned.emptySteps().stream().filter(it -> consumed(it.input()) > 0);
   }
 
   /** Whether the job has a position in a topic that its last topology did not read. */
@@ -196,6 +195,13 @@ final class ConsumedInput {
 
   /** Counts the consumed messages of a topic that lie before an offset in each queue. */
   private long consumedBefore(String topic, ToLongFunction<QueueId> offset) {
+    if (isFormerInput(topic)) {
+      // The topic has no tasks, so all its messages count as consumed.
+      return new TopicQueues(broker, topic)
+          .list().stream()
+              .mapToLong(it -> Math.min(offset.applyAsLong(it), broker.offsets().bounds(it).max()))
+              .sum();
+    }
     return tasks()
         .filter(it -> it.name().topic().equals(topic))
         .mapToLong(task -> {
