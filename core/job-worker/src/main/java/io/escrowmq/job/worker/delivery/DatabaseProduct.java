@@ -19,6 +19,8 @@ enum DatabaseProduct {
   MARIADB,
   H2;
 
+  private static final String MAX_UNSIGNED = "18446744073709551615";
+
   private static final String READ_COMMITTED =
       "set session characteristics as transaction isolation level read committed";
 
@@ -47,7 +49,8 @@ enum DatabaseProduct {
       case MARIADB -> {
         // Without the strict mode, the database would truncate a value instead of rejecting it.
         pool.setConnectionInitSql(
-            "set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES', autocommit = 1, completion_type = 'NO_CHAIN', sql_safe_updates = 0, sql_select_limit = 18446744073709551615");
+            "set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES', autocommit = 1, completion_type = 'NO_CHAIN', sql_safe_updates = 0, sql_select_limit = "
+                + MAX_UNSIGNED);
         pool.addDataSourceProperty("transactionIsolation", "READ-COMMITTED");
         pool.addDataSourceProperty("tinyInt1isBit", "false");
         pool.addDataSourceProperty("socketTimeout", Long.toString(timeout.toMillis()));
@@ -76,8 +79,36 @@ enum DatabaseProduct {
     return quote + identifier.replace(quote, quote + quote) + quote;
   }
 
-  /** Returns an insert, or an upsert if there is a key. The names of the columns must be quoted. */
-  String writeStatement(String table, List<String> columns, List<String> key) {
+  /** Replaces the message of the overflow in {@link #keyGuard} with its cause. */
+  String explainRejection(String message) {
+    return this == MARIADB && message.contains(MAX_UNSIGNED + " + ")
+        ? "the row would overwrite the row of another key. Either the key column's collation ignores the difference, such as letter case, or the row violates another unique index"
+        : message;
+  }
+
+  /**
+   * Returns an assignment that fails unless the existing row has exactly the new row's key. MariaDB
+   * and MySQL update the row that any unique index finds, and their default collations ignore
+   * letter case. An expression cannot use SIGNAL, so an overflow raises the error.
+   */
+  private static String keyGuard(List<String> key) {
+    return "%1$s = if(%2$s + (%3$s), %1$s, null), "
+        .formatted(
+            key.getFirst(),
+            MAX_UNSIGNED,
+            key.stream()
+                .map(
+                    "cast(%1$s as binary) <> cast(values(%1$s) as binary) or %1$s is null"
+                        ::formatted)
+                .collect(Collectors.joining(" or ")));
+  }
+
+  /**
+   * Returns an insert, or an upsert if there is a key. The names of the columns must be quoted.
+   *
+   * @param guardsKey whether to add the {@link #keyGuard}
+   */
+  String writeStatement(String table, List<String> columns, List<String> key, boolean guardsKey) {
     String into = " into " + table + " (" + String.join(", ", columns) + ")";
     String values = " values (" + String.join(", ", Collections.nCopies(columns.size(), "?")) + ")";
     if (key.isEmpty()) {
@@ -99,6 +130,7 @@ enum DatabaseProduct {
               + into
               + values
               + " on duplicate key update "
+              + (guardsKey ? keyGuard(key) : "")
               + columns.stream()
                   .map(it -> it + " = values(" + it + ")")
                   .collect(Collectors.joining(", "));

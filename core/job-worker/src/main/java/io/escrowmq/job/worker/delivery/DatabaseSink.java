@@ -173,9 +173,7 @@ public final class DatabaseSink implements DeliverySink {
               (_, keys) -> {
                 List<DeliveredRow> rows =
                     versions.advance(
-                        transaction,
-                        read(messages, bodies, Set.copyOf(keys)),
-                        resolved.keyColumns());
+                        transaction, read(messages, bodies, Set.copyOf(keys)), resolved);
                 writesRows.set(true);
                 resolved.write(transaction, rows);
               });
@@ -187,7 +185,7 @@ public final class DatabaseSink implements DeliverySink {
       } catch (JdbiException e) {
         String state = sqlCause(e).map(SQLException::getSQLState).orElse("");
         if (writesRows.get() && !state.isEmpty() && !SqlErrors.isOutage(e)) {
-          throw DeliveryException.rejected(cause(e));
+          throw DeliveryException.rejected(product.explainRejection(cause(e)));
         } else if (attempt == MAX_ATTEMPTS || !state.matches("23...|40001|40P01")) {
           throw e;
         }

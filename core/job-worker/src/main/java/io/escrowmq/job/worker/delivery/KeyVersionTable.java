@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +40,9 @@ final class KeyVersionTable {
   }
 
   /** Returns the rows that are not outdated, and stores their versions in the open transaction. */
-  List<DeliveredRow> advance(Handle transaction, List<DeliveredRow> rows, List<String> keyColumns) {
+  List<DeliveredRow> advance(Handle transaction, List<DeliveredRow> rows, TargetTable target) {
+    Map<String, TargetColumn> keyColumns = new LinkedHashMap<>();
+    target.keyColumns().forEach(it -> keyColumns.put(it, target.require(it)));
     if (keyColumns.isEmpty()) {
       return rows;
     }
@@ -92,9 +95,9 @@ final class KeyVersionTable {
   }
 
   /** Returns a hash of the key's values, which a renamed or widened column leaves unchanged. */
-  private String key(DeliveredRow row, List<String> keyColumns) {
+  private String key(DeliveredRow row, Map<String, TargetColumn> keyColumns) {
     StringBuilder key = new StringBuilder(table.delivery().targetTable());
-    for (String column : keyColumns) {
+    keyColumns.forEach((column, target) -> {
       String text =
           switch (row.values().get(column)) {
             case null ->
@@ -102,10 +105,11 @@ final class KeyVersionTable {
                     "column " + column + " is null, but is in the PRIMARY KEY");
             case BigDecimal number -> number.stripTrailingZeros().toPlainString();
             case byte[] bytes -> HexFormat.of().formatHex(bytes);
+            case String spelling -> target.normalizeKey(spelling);
             case Object other -> other.toString();
           };
       key.append(' ').append(text.length()).append(':').append(text);
-    }
+    });
     return HexFormat.of().formatHex(HashFunctions.sha256(key.toString()), 0, HASH_BYTES);
   }
 }

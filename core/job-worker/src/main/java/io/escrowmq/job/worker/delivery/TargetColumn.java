@@ -134,6 +134,16 @@ record TargetColumn(String name, String typeName, Family family, int precision, 
     };
   }
 
+  /** Returns one text for all spellings that the column's type defines as the same value. */
+  String normalizeKey(String text) {
+    return switch (typeName) {
+      case "uuid" -> text.replaceAll("[-{}]", "").toLowerCase(Locale.ROOT);
+      case "citext", "varchar_ignorecase" -> text.toLowerCase(Locale.ROOT);
+      case "bpchar", "char", "character" -> text.replaceFirst("(?<! ) +\\z", "");
+      default -> text;
+    };
+  }
+
   String describeType() {
     return switch (family) {
       case DECIMAL -> precision == 0 ? typeName : typeName + "(" + precision + "," + scale + ")";

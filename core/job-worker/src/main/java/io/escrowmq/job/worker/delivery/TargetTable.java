@@ -154,7 +154,8 @@ final class TargetTable {
         product.writeStatement(
             name,
             mapping.values().stream().map(it -> product.quote(it.name())).toList(),
-            keyColumns().stream().map(it -> product.quote(require(it).name())).toList());
+            keyColumns().stream().map(it -> product.quote(require(it).name())).toList(),
+            !table.predatesChecks());
     try (PreparedBatch batch = handle.prepareBatch(statement)) {
       for (DeliveredRow row : rows) {
         int position = 0;
@@ -173,7 +174,7 @@ final class TargetTable {
         .max(Comparator.comparing(it -> it.name().equals(column)));
   }
 
-  private TargetColumn require(String column) {
+  TargetColumn require(String column) {
     return find(column)
         .orElseThrow(() ->
             DeliveryException.outage(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Delivery to a table, on each supported database. */
 abstract class DatabaseSinkContract {
   private static final String COLUMNS = "shop STRING, total DECIMAL(20,2), since TIMESTAMP(3)";
-  private static final String KEYED = COLUMNS + ", PRIMARY KEY (shop) NOT ENFORCED";
+  static final String KEYED = COLUMNS + ", PRIMARY KEY (shop) NOT ENFORCED";
 
   final DeliveryFixture job = new DeliveryFixture();
   JobDestination.Jdbc database;
@@ -189,6 +189,37 @@ abstract class DatabaseSinkContract {
   }
 
   @Test
+  void paddingDoesNotMakeAnotherKey() {
+    assertSameKey("char(3)", "a ", "a");
+  }
+
+  /** Asserts that the newest message wins among two spellings of a key. */
+  void assertSameKey(String type, String one, String other) {
+    handle.execute("drop table revenue");
+    handle.execute("create table revenue (k " + type + " primary key, n int)");
+    try (DatabaseSink sink = sink(job.apply("k STRING, n INT, PRIMARY KEY (k) NOT ENFORCED", ""))) {
+      sink.deliver(List.of(job.message("{'k':'" + other + "','n':0}")));
+      Received older = job.message("{'k':'" + other + "','n':1}");
+      sink.deliver(List.of(job.message("{'k':'" + one + "','n':2}")));
+      sink.deliver(List.of(older));
+    }
+    assertThat(handle.select("select n from revenue").mapTo(Integer.class).list())
+        .containsExactly(2);
+  }
+
+  @Test
+  void anotherUniqueIndexDoesNotReplaceTheRowOfAnotherKey() {
+    handle.execute("create unique index by_shop on revenue (shop, since)");
+    handle.execute("create unique index by_total on revenue (total)");
+    try (DatabaseSink sink =
+        sink(job.apply(COLUMNS + ", PRIMARY KEY (shop, since) NOT ENFORCED", ""))) {
+      sink.deliver(List.of(message("1", "a", "1.00")));
+      assertFails(sink, true, message("2", "b", "1.00"), message("3", "b", "2.00"));
+    }
+    assertThat(rows()).containsExactly("a 1.00");
+  }
+
+  @Test
   void waitingResultsReachARenamedColumnButNotAReplacedOne() {
     job.apply("shop STRING, amt INT, gone INT", "k, x, y");
     Received waiting = job.result("{'shop':'a','amt':20,'gone':1}");
@@ -273,18 +304,18 @@ abstract class DatabaseSinkContract {
     assertThat(rows()).containsExactly("a 2.00", "b 2.00");
   }
 
-  private DatabaseSink sink(DeliveredTable table) {
+  DatabaseSink sink(DeliveredTable table) {
     return new DatabaseSink(table, database, TimeSource.system());
   }
 
-  private static void assertFails(DatabaseSink sink, boolean rejection, Received... messages) {
+  static void assertFails(DatabaseSink sink, boolean rejection, Received... messages) {
     assertThatThrownBy(() -> sink.deliver(List.of(messages)))
         .isInstanceOfSatisfying(
             DeliveryException.class,
             e -> assertThat(e.isRejection()).as("%s", e).isEqualTo(rejection));
   }
 
-  private List<String> rows() {
+  List<String> rows() {
     return handle
         .select("select concat(shop, ' ', total) from revenue order by 1")
         .mapTo(String.class)
@@ -305,7 +336,7 @@ abstract class DatabaseSinkContract {
             List.of()));
   }
 
-  private static Received message(String id, String shop, String total) {
+  static Received message(String id, String shop, String total) {
     return Received.of(
         Wire.with(
             Outgoing.to(

@@ -9,6 +9,13 @@ final class H2DatabaseSinkTest extends DatabaseSinkContract {
   }
 
   @Test
+  void theSpellingsOfAUuidAreOneKey() {
+    assertSameKey(
+        "uuid", "A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11", "a0eebc999c0b4ef8bb6d6bb9bd380a11");
+    assertSameKey("varchar_ignorecase", "A", "a");
+  }
+
+  @Test
   void knowsTheTypesOfH2() {
     assertTypes(
         "TIMESTAMP(6)",

@@ -39,6 +39,12 @@ final class PostgresDatabaseSinkIT extends DatabaseSinkContract {
   }
 
   @Test
+  void theSpellingsOfAUuidAreOneKey() {
+    assertSameKey(
+        "uuid", "A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11", "a0eebc999c0b4ef8bb6d6bb9bd380a11");
+  }
+
+  @Test
   void replacesReadOnlySessions() {
     assertResumesAfter(
         "alter role current_user set default_transaction_read_only = on",
