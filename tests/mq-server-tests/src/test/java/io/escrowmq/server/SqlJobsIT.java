@@ -12,6 +12,7 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.jobs.JobControl;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
@@ -72,7 +73,7 @@ final class SqlJobsIT {
     Path destinations =
         Files.writeString(
             folder.resolve("destinations"),
-            "books.users=admin\nbooks.sql.tables=LEDGER,TOTALS,CONVERTED,balances\nbooks.sql.url="
+            "books.users=admin\nbooks.sql.tables=LEDGER,TOTALS,CONVERTED,balances,prices\nbooks.sql.url="
                 + url
                 + "\nscorer.users=admin\nscorer.http.secret-file=secret\nscorer.http.url=http://127.0.0.1:"
                 + function.getAddress().getPort());
@@ -513,6 +514,23 @@ final class SqlJobsIT {
         assertThat(rows.next() ? rows.getString(1) : "").isEqualTo("a2 b-4");
       }
     });
+  }
+
+  @Test
+  void aStoredLossyDeliveryCanBeAppliedAgainButNotReset() throws SQLException {
+    execute("create table prices (n float8)");
+    String script = "CREATE TABLE prices (n DOUBLE) WITH ('deliver-to' = 'books');";
+    server.admin("sql apply shop -e", script);
+    JobAdmin jobs = server.server().node().broker().operations().jobs();
+    StoredJob job = jobs.find("shop").orElseThrow();
+    jobs.remove("shop");
+    jobs.put(job.withDeliveries(List.of(job.plan().deliveries().getFirst().withDeclarations(""))));
+    execute("alter table prices alter n type int");
+    server.admin("sql apply shop -e", script);
+    assertThat(server.mq(ADMIN, "sql apply shop --reset --yes -e", script))
+        .startsWith("2 ")
+        .contains("would round");
+    server.admin("sql delete shop --yes");
   }
 
   private static void execute(String sql) throws SQLException {

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.jobs.OriginalPlace;
 import io.escrowmq.spi.protocol.letters.AttemptHistory;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.DeathReason;
@@ -44,6 +45,7 @@ final class DeadLetterCopier {
           MessageProperties.RETRY_TOPIC,
           MessageProperties.ORIGIN_MESSAGE_ID,
           MessageOrigin.MADE_OF,
+          OriginalPlace.PROPERTY,
           MessageProperties.TRANSACTION,
           MessageProperties.DELAY_SECONDS,
           MessageProperties.DELAY_MS,

@@ -113,7 +113,7 @@ final class DeliveryRevision {
                         mayRefuse && destination instanceof JobDestination.Jdbc),
                     PlannerResponse.DeliveryPlanned.class)
                 .declarations());
-    if (changed && mayRefuse && destination instanceof JobDestination.Jdbc database) {
+    if (needsCheck(delivery, changed) && destination instanceof JobDestination.Jdbc database) {
       // Waiting results must not prevent a change that leaves their delivery as it is, such as one
       // of 'on-error'.
       boolean same = revision.continuedDelivery(job.plan(), delivery).equals(Optional.of(planned));
@@ -123,6 +123,15 @@ final class DeliveryRevision {
           PlannerResponse.Done.class);
     }
     return planned;
+  }
+
+  /** With its first declarations, a delivery stops at a lossy column that was only a defect. */
+  private boolean needsCheck(JobDelivery delivery, boolean scriptChanged) {
+    boolean neverChecked =
+        revision.before().stream()
+            .flatMap(it -> it.plan().deliveries().stream())
+            .anyMatch(it -> it.table().equals(delivery.table()) && it.declarations().isEmpty());
+    return mayRefuse && (scriptChanged || neverChecked);
   }
 
   private long waitingSinceMs(StoredJob job, JobDelivery delivery) {

@@ -20,22 +20,26 @@ record MessageVersion(long storeMs, long queueHash, long offset, long position) 
   private static final long FIRST_RESENT_OFFSET = 1_000_000_000_000_000L;
 
   /**
-   * Returns a message's version. A resent dead letter has the version of its original, or else its
-   * send time.
+   * Returns a message's version. A resent dead letter has the version of its original. A dead
+   * letter without an original place predates all stored versions.
    */
   static MessageVersion of(Received message) {
-    StoredMessage stored = Wire.stored(message);
+    return of(
+        Wire.broker(message).orElse(""),
+        Wire.stored(message),
+        message.property(OriginalPlace.PROPERTY).orElse(""));
+  }
+
+  static MessageVersion of(String broker, StoredMessage stored, String originalPlace) {
     OriginalPlace place =
         stored.offset() < FIRST_RESENT_OFFSET
             ? new OriginalPlace(
                 stored.storeMs(), stored.queue(), stored.offset(), stored.position())
-            : message
-                .property(OriginalPlace.PROPERTY)
-                .flatMap(OriginalPlace::parse)
-                .orElse(new OriginalPlace(stored.bornMs(), -1, 0, 0));
+            : OriginalPlace.parse(originalPlace)
+                .orElse(new OriginalPlace(0, -1, stored.offset(), 0));
     return new MessageVersion(
         place.storeMs(),
-        (Wire.broker(message).orElse("") + "/" + place.queue()).hashCode(),
+        (broker + "/" + place.queue()).hashCode(),
         place.offset(),
         place.position());
   }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.light.Received;
+import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.spi.protocol.jobs.OriginalPlace;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,25 @@ final class RowReaderTest {
 """);
     assertThat(job.result("{}").properties()).hasToString("{sql-declaration=d5939ec1342a}");
     assertThat(new MessageVersion(36, -1, 10, 35).text()).isEqualTo("10 -1 a z");
+    assertThat(OriginalPlace.PROPERTY + "=" + new OriginalPlace(36, 1, 10, 35).text())
+        .isEqualTo("EMQ_ORIGINAL_PLACE=36 1 10 35");
+    assertThat(resent("36 1 10 35").text()).isEqualTo("10 15u a z");
+  }
+
+  @Test
+  void aDeadLetterWithoutAPlaceIsOldWhateverItsSendTime() {
+    MessageVersion delivered = MessageVersion.of(job.message("{}"));
+    assertThat(resent("").isOlderThan(delivered)).isTrue();
+  }
+
+  /** Returns the version of a resent dead letter whose send time is in the future. */
+  private static MessageVersion resent(String place) {
+    ByteBuffer empty = ByteBuffer.allocate(0);
+    return MessageVersion.of(
+        "",
+        new StoredMessage(
+            "revenue", 0, 1_000_000_000_000_000L, 0, Long.MAX_VALUE, 0, empty, "", empty),
+        place);
   }
 
   @Test
