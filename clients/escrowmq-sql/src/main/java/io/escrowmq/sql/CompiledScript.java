@@ -158,6 +158,15 @@ public final class CompiledScript {
         report.partialOperands());
   }
 
+  /**
+   * Describes the stored keys and DISTINCT values that this script would compute with other
+   * fractional digits than its previous version. Signatures do not show these conflicts, so {@link
+   * #stateChange} lacks them.
+   */
+  public List<String> keyConflicts(CompiledScript previous) {
+    return translation.keyScales().conflictsWith(previous.translation.keyScales());
+  }
+
   /** Returns the stores that never delete a key. */
   public List<String> unboundedState() {
     return translation.state().unbounded();

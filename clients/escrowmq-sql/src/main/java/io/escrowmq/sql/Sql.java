@@ -51,7 +51,7 @@ public final class Sql {
   /**
    * Compiles a script that continues with stored state, and may have wider decimals, further
    * aggregates and further columns of joined tables. The topology must not be started if {@link
-   * CompiledScript#stateChange} has conflicts.
+   * CompiledScript#stateChange} or {@link CompiledScript#keyConflicts} has conflicts.
    *
    * @param signatures the {@link CompiledScript#stateSignatures} of the version that ran last
    */

@@ -1,6 +1,7 @@
 package io.escrowmq.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.TestStreams;
@@ -212,6 +213,7 @@ class ContinuedStateTest {
       strings = {
         "SELECT DISTINCT n FROM a",
         "SELECT COUNT(DISTINCT n) AS c FROM a",
+        "SELECT COUNT(DISTINCT n) OVER (ORDER BY ts) AS c FROM a",
         "SELECT COUNT(*) OVER (PARTITION BY n ORDER BY ts) AS c FROM a"
       })
   void aKeyMayGetMoreDigitsButNoOtherScale(String query) {
@@ -220,6 +222,53 @@ class ContinuedStateTest {
     assertThat(compile(query).stateChange().conflicts()).isEmpty();
     tables = TABLES.replace("(6,1)", "(18,3)");
     assertThat(compile(query).stateChange().conflicts()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = "=>",
+      textBlock =
+          """
+          SELECT DISTINCT CAST(n AS STRING) AS g FROM a => 1
+          SELECT DISTINCT UPPER(label) AS g FROM a => 1
+          SELECT DISTINCT g FROM (SELECT k AS g FROM a UNION ALL SELECT label FROM a) => 1
+          SELECT COUNT(DISTINCT MD5(':))' || CAST(COALESCE(n, 0) AS STRING))) AS c FROM a => 1
+          SELECT COUNT(DISTINCT CAST(seen AS STRING)) AS c FROM a => 1
+          SELECT COUNT(DISTINCT CAST(n / 7 AS DOUBLE)) AS c FROM a => 1
+          SELECT COUNT(DISTINCT label) OVER (ORDER BY ts) AS c FROM a => 1
+          SELECT r.n FROM a JOIN rates FOR SYSTEM_TIME AS OF a.ts AS r ON r.k = a.label => 1
+          SELECT p.n FROM a JOIN p FOR SYSTEM_TIME AS OF PROCTIME() ON p.k = 1.5 => 1
+          SELECT DISTINCT DATE_FORMAT(seen, 'yyyy') AS y, CAST(seen AS DATE) AS d, n > 1 AS big FROM a => 0
+          SELECT k, CAST(SUM(n / 7) AS STRING) AS s, LAST_VALUE(label) AS l FROM a GROUP BY k => 0
+          """)
+  void aComputedKeyMayNotGetOtherFractionalDigits(String query, int conflicts) {
+    tables =
+        "SET 'table.local-time-zone' = 'UTC';"
+            + TABLES.replace("(6,1),", "(6,1), seen TIMESTAMP(0), label AS CAST(n AS STRING),")
+            + "CREATE TABLE p (k DECIMAL(6,1), n INT, PRIMARY KEY (k) NOT ENFORCED);";
+    CompiledScript previous = compile(query);
+    signatures = previous.stateSignatures();
+    tables = tables.replace("(6,1)", "(9,1)");
+    assertThat(compile(query).keyConflicts(previous)).isEmpty();
+    tables = tables.replace("(9,1)", "(18,3)").replace("TIMESTAMP(0)", "TIMESTAMP(6)");
+    assertThat(compile(query).keyConflicts(previous)).hasSize(conflicts);
+  }
+
+  @Test
+  void aQueuedLateEventHasNullForAnAddedArgument() {
+    String query =
+        "SELECT SUM(n) AS s FROM TUMBLE(TABLE a, DESCRIPTOR(ts), INTERVAL '1' SECOND) GROUP BY window_start, window_end;"
+            + "INSERT INTO second SELECT 1 / MIN(n) AS q FROM a";
+    apply(query).send("a", "x 1 10").advanceTo(200);
+    assertThatThrownBy(() -> run.send("a", "x 0 200")).hasMessageContaining("parked");
+    assertThat(run.send("a", "x 2 10").lateRows()).isEmpty();
+
+    apply(query.replace("SUM", "MAX(k) AS m, SUM")).streams().resume(true);
+
+    assertThat(run.lateRows())
+        .singleElement()
+        .asString()
+        .contains("\"n\":2.0,\"k\":null,\"event_time\":\"1970-01-01T00:00:10");
   }
 
   @Test

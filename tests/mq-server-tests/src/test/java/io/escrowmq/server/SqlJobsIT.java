@@ -263,6 +263,30 @@ final class SqlJobsIT {
     server.admin("sql apply tax -e", dependent);
   }
 
+  @Test
+  void aChangedStepDoesNotGetStateThatItCannotUse() {
+    String table = "CREATE TABLE tips (n DECIMAL(6,1)); INSERT INTO kinds SELECT ";
+    String script = table + "COUNT(DISTINCT CAST(n AS STRING)) AS c FROM tips";
+    String wider = script.replace("6,1", "9,2");
+    String apply = "sql apply tip --yes --allow-partial -e";
+    server.send("tips", "{'n':1.5}");
+    server.admin(apply, script);
+    server.awaitBodies("kinds", "{'c':1}");
+    assertThat(server.mq(ADMIN, apply, wider)).startsWith("4 ").contains("other fractional digits");
+
+    server.admin("sql stop tip");
+    server.admin(apply, table + "n FROM tips");
+    assertThat(server.mq(ADMIN, apply, wider))
+        .startsWith("4 ")
+        .contains("still has the state of kinds-aggregate");
+
+    server.admin("sql start tip");
+    server.admin(apply, wider);
+    server.send("tips", "{'n':2.5}");
+    server.awaitBodies("kinds", "{'c':1}", "{'c':1}");
+    server.admin("sql stop tip");
+  }
+
   /** Waits up to a minute for the broker's retention pass. */
   @Test
   @Tag("campaign")

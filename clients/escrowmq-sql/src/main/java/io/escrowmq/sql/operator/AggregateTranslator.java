@@ -8,6 +8,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.ScriptPosition;
+import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Keyed;
 import io.escrowmq.streams.Stream;
 import io.escrowmq.streams.Table;
@@ -166,9 +167,6 @@ final class AggregateTranslator implements OperatorTranslator {
               ? events()
               : events().withEventTime(it -> Instant.ofEpochMilli(it.getLong(end) - 1));
       Windows windows = assignsWindows ? spec.windows() : Windows.tumbling(Duration.ofMillis(1));
-      List<RelationColumn> eventColumns = new ArrayList<>(input.select(kept));
-      eventColumns.add(
-          new RelationColumn("event_time", SqlTypes.TIMESTAMP, "", RelationColumn.Role.VALUE));
       List<Integer> groupOrder =
           group.stream()
               .map(it ->
@@ -181,7 +179,7 @@ final class AggregateTranslator implements OperatorTranslator {
           keyBy(store, events)
               .window(windows.grace(grace))
               .whenClosed()
-              .late(context.lateTopic(), context.lateFormat(store, eventColumns))
+              .late(context.lateTopic(), lateFormat(store))
               .aggregate(store, calls.empty(), calls::add, calls::merge, RowFormat.INSTANCE)
               .changes(
                   (window, state) ->
@@ -192,6 +190,23 @@ final class AggregateTranslator implements OperatorTranslator {
                           .concat(calls.results(state)),
                   RowFormat.INSTANCE);
       return ResultIsolator.isolate(store, closed(rows, spec));
+    }
+
+    /** An event that an earlier version has queued lacks the added arguments before its time. */
+    private Format<Row> lateFormat(String store) {
+      List<RelationColumn> eventColumns = new ArrayList<>(input.select(kept));
+      eventColumns.add(
+          new RelationColumn("event_time", SqlTypes.TIMESTAMP, "", RelationColumn.Role.VALUE));
+      Format<Row> format = context.lateFormat(store, eventColumns);
+      return Format.of(
+          event -> {
+            int time = event.size() - 1;
+            return format.encode(
+                Row.copyOf(event.asList().subList(0, time))
+                    .concat(Row.nulls(kept.size() - time))
+                    .concat(Row.of(event.get(time))));
+          },
+          format::decode);
     }
 
     private Relation closed(Stream<Row> rows, WindowSpec spec) {

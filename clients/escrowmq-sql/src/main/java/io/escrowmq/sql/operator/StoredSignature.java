@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
  */
 record StoredSignature(String current, String first) {
   private static final String SEPARATOR = "\nfirst: ";
-  private static final String DISTINCT = "(DISTINCT ";
+
+  /** Matches a DISTINCT call of a GROUP BY or of an OVER, up to its arguments. */
+  private static final Pattern DISTINCT = Pattern.compile("\\(DISTINCT |DISTINCT [\\w$]+\\(");
 
   /**
    * Matches a string, a decimal type with its precision and scale, a timestamp type, whose
@@ -107,33 +109,38 @@ record StoredSignature(String current, String first) {
     while (start > 0 && " [<".indexOf(current.charAt(start - 1)) < 0) {
       start--;
     }
-    String column = current.substring(start, end);
-    int keysEnd = current.indexOf("]; ");
-    boolean found = keysEnd < 0 || current.substring(0, keysEnd).contains(column);
-    for (int at = current.indexOf(DISTINCT); at >= 0; at = current.indexOf(DISTINCT, at + 1)) {
-      found |= parenthesized(at).contains(column);
-    }
-    return found;
+    return identities(current).contains(current.substring(start, end));
   }
 
-  private String parenthesized(int start) {
-    int end = start + 1;
-    for (int depth = 1; depth > 0 && end < current.length(); end++) {
-      depth +=
-          switch (current.charAt(end)) {
-            case '(' -> 1;
-            case ')' -> -1;
-            default -> 0;
-          };
+  /** Returns the parts of a signature that describe keys and DISTINCT values. */
+  static String identities(String signature) {
+    int keysEnd = signature.indexOf("]; ");
+    StringBuilder parts =
+        new StringBuilder(keysEnd < 0 ? signature : signature.substring(0, keysEnd));
+    for (MatchResult call : DISTINCT.matcher(signature).results().toList()) {
+      parts.append(' ').append(signature, call.start(), endOfCall(signature, call.end()));
     }
-    return current.substring(start, end);
+    return parts.toString();
+  }
+
+  private static int endOfCall(String signature, int firstArgument) {
+    int end = firstArgument;
+    boolean quoted = false;
+    for (int depth = 1; depth > 0 && end < signature.length(); end++) {
+      char next = signature.charAt(end);
+      quoted ^= next == '\'';
+      if (!quoted && (next == '(' || next == ')')) {
+        depth += next == '(' ? 1 : -1;
+      }
+    }
+    return end;
   }
 
   private static List<MatchResult> sizedTypes(String signature) {
     return TOKEN.matcher(signature).results().filter(it -> it.group(2) != null).toList();
   }
 
-  private static String withoutSizes(String signature) {
+  static String withoutSizes(String signature) {
     return TOKEN
         .matcher(signature)
         .replaceAll(it -> {

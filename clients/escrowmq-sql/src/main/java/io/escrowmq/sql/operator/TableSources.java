@@ -38,6 +38,7 @@ public final class TableSources {
   private final Topology topology;
   private final ParsedScript script;
   private final ExpressionCompiler expressions;
+  private final KeyScales keyScales;
   private final LongAdder filtered;
   private final Map<String, TableDefinition> read = new LinkedHashMap<>();
   private final Map<String, Stream<Row>> streams = new HashMap<>();
@@ -52,10 +53,15 @@ public final class TableSources {
       Table<String, InputMessage<byte[]>> table, Function<InputMessage<byte[]>, Row> row) {}
 
   TableSources(
-      Topology topology, ParsedScript script, ExpressionCompiler expressions, LongAdder filtered) {
+      Topology topology,
+      ParsedScript script,
+      ExpressionCompiler expressions,
+      KeyScales keyScales,
+      LongAdder filtered) {
     this.topology = topology;
     this.script = script;
     this.expressions = expressions;
+    this.keyScales = keyScales;
     this.filtered = filtered;
   }
 
@@ -93,7 +99,7 @@ public final class TableSources {
             new RelationColumn(
                 column.name(),
                 column.type(),
-                SignatureFormatter.of(computed.expression(), columns, expressions),
+                keyScales.addExpression(computed.expression(), columns),
                 ExpressionCompiler.isProcessingTime(computed.expression())
                     ? RelationColumn.Role.PROCESSING_TIME
                     : column.role()));
@@ -144,6 +150,7 @@ public final class TableSources {
 
   /** Gives a store all messages of a table, also if the store is new or has another revision. */
   void loadInto(String store, TableDefinition table, int revision) {
+    keyScales.addTable(table);
     StoreHints.of(topology).tableLoads().add(store, table.topic(), revision);
   }
 

@@ -58,6 +58,7 @@ public final class TranslationContext {
   private final QueryPlanner planner;
   private final ScriptSettings settings;
   private final ExpressionCompiler expressions;
+  private final KeyScales keyScales;
   private final TableSources sources;
   private final BiConsumer<ScriptPosition, String> warnings;
   private final StateRegistry state = new StateRegistry();
@@ -92,11 +93,16 @@ public final class TranslationContext {
     this.warnings = warnings;
     this.settings = script.settings();
     this.expressions = new ExpressionCompiler(functions, settings);
-    this.sources = new TableSources(topology, script, expressions, filtered);
+    this.keyScales = new KeyScales(expressions);
+    this.sources = new TableSources(topology, script, expressions, keyScales, filtered);
   }
 
   public TableSources sources() {
     return sources;
+  }
+
+  public KeyScales keyScales() {
+    return keyScales;
   }
 
   public StateRegistry state() {
@@ -218,7 +224,7 @@ public final class TranslationContext {
 
   String origin(RexNode expression, List<RelationColumn> columns) {
     state.report().addExpression(expression, columns);
-    return SignatureFormatter.of(expression, columns, expressions);
+    return keyScales.addExpression(expression, columns);
   }
 
   /**
@@ -229,6 +235,7 @@ public final class TranslationContext {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
     String name = state.add(owner, kind, complete, lineage);
     stores.add(name);
+    keyScales.addStore(name, signature);
     StoreHints.of(topology).changelogStores().add(name);
     return name;
   }
@@ -245,7 +252,9 @@ public final class TranslationContext {
 
   /** Registers a step that repartitions rows without storing them, and returns the step's name. */
   String repartition(String kind, String signature) {
-    return state.stepName(state.add(owner, kind, signature, List.of()), "key");
+    String name = state.add(owner, kind, signature, List.of());
+    keyScales.addStore(name, signature);
+    return state.stepName(name, "key");
   }
 
   /**
@@ -274,7 +283,7 @@ public final class TranslationContext {
 
   /**
    * Returns the JSON format in which a step sends late rows to the job's topic for late rows. The
-   * format cannot decode.
+   * format cannot decode. A row that an earlier version has queued gets NULL in the added columns.
    */
   Format<Row> lateFormat(String store, List<RelationColumn> columns) {
     List<String> names =
@@ -287,7 +296,11 @@ public final class TranslationContext {
             SqlTypes.row(List.of("step", "row"), List.of(SqlTypes.STRING, rowType)),
             ScalarText.ISO);
     return Format.of(
-        row -> writer.toJson(Row.of(store, row)).getBytes(UTF_8),
+        row ->
+            writer
+                .toJson(
+                    Row.of(store, row.concat(Row.nulls(Math.max(0, columns.size() - row.size())))))
+                .getBytes(UTF_8),
         bytes -> {
           throw new UnsupportedOperationException("a job does not read its late rows");
         });

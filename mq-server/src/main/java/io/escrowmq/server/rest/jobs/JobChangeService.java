@@ -41,6 +41,7 @@ import org.springframework.stereotype.Component;
 final class JobChangeService {
   private static final Pattern JOB_NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int SAMPLE_SIZE = 100;
 
@@ -148,6 +149,26 @@ final class JobChangeService {
     new JobGroups(revision.broker(), job.name(), revision.before()).checkAvailable(job);
     revision.checkCompatible(job, planned);
     requirements.checkDestinations(supervisor.destinations());
+    awaitRemovals(revision, job);
+  }
+
+  /** Keeps a new step from getting a removed step's state, which a starting job soon deletes. */
+  private void awaitRemovals(JobRevision revision, StoredJob job) {
+    boolean active =
+        revision.before().filter(it -> it.control().equals(JobControl.ACTIVE)).isPresent();
+    long deadlineMs = time.steadyMs() + START_TIMEOUT.toMillis();
+    List<String> steps = revision.stepsWithRemovedState(job);
+    while (!steps.isEmpty()) {
+      if (!active || time.steadyMs() > deadlineMs) {
+        throw ApiException.conflict(
+            "JOB_STATE_INCOMPATIBLE",
+            "Job %s still has the state of %s, because the job has not run since that state was removed from its script"
+                .formatted(job.name(), String.join(", ", steps)),
+            "Start the job, which deletes that state, and apply again. Or give the view or output another name, or apply with --reset.");
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      steps = revision.stepsWithRemovedState(job);
+    }
   }
 
   private void store(

@@ -177,6 +177,20 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
     }
   }
 
+  /**
+   * Returns the new steps that would find the state of a removed step with the same name. That
+   * state is deleted only when a version without the step starts.
+   */
+  List<String> stepsWithRemovedState(StoredJob job) {
+    return continued().stream()
+        .flatMap(old -> broker.operations().streamAdmin().find(old.name()).stream())
+        .flatMap(it -> it.row().plan().steps().stream())
+        .map(it -> it.name())
+        .filter(job.plan().stateSignatures()::containsKey)
+        .filter(it -> stores(continued()).noneMatch(it::equals))
+        .toList();
+  }
+
   private static List<String> differences(StoredJob old, StoredJob job, PlannedChange planned) {
     List<String> differences = new ArrayList<>();
     if (!old.from().equalsIgnoreCase(job.from())) {

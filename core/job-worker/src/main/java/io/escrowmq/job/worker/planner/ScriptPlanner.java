@@ -145,16 +145,22 @@ public final class ScriptPlanner {
             script.inputTopics(), script.outputTopics(), deliveries, script.stateSignatures()),
         script.unboundedState(),
         warnings,
-        planned(script.stateChange(), continued));
+        planned(script, continued));
   }
 
-  private PlannedChange planned(SqlStateChange change, @Nullable StoredJob continued) {
+  private PlannedChange planned(CompiledScript script, @Nullable StoredJob continued) {
+    SqlStateChange change = script.stateChange();
+    List<String> conflicts = new ArrayList<>(change.conflicts());
     List<String> operands = new ArrayList<>(change.partialOperands());
-    if (continued != null && !operands.isEmpty()) {
-      operands.removeAll(acceptedOperands(continued));
+    CompiledScript previous =
+        continued == null || script.stateSignatures().isEmpty() ? null : compileStored(continued);
+    if (previous != null) {
+      conflicts.addAll(script.keyConflicts(previous));
+      // The user has already accepted the dependences of the stored version.
+      operands.removeAll(previous.stateChange().partialOperands());
     }
     return new PlannedChange(
-        change.conflicts(),
+        conflicts,
         change.emptySteps().stream()
             .map(it -> new PlannedChange.EmptyStep(it.name(), it.input(), it.output()))
             .toList(),
@@ -164,15 +170,12 @@ public final class ScriptPlanner {
         operands);
   }
 
-  /** Returns the added aggregates on which the stored version already depends. */
-  private List<String> acceptedOperands(StoredJob job) {
+  private @Nullable CompiledScript compileStored(StoredJob job) {
     try {
-      return Sql.compile(job.name(), job.script(), functions, job.plan().stateSignatures())
-          .stateChange()
-          .partialOperands();
+      return Sql.compile(job.name(), job.script(), functions, job.plan().stateSignatures());
     } catch (SqlScriptException e) {
       log.warn("the stored script of job {} no longer compiles: {}", job.name(), e.getMessage());
-      return List.of();
+      return null;
     }
   }
 
