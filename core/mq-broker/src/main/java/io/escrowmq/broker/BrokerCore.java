@@ -231,7 +231,7 @@ record BrokerCore(
             readers,
             settings.retention().store(),
             unread.sizes()),
-        unread.splitKeys(),
+        unread.compaction(),
         runtime.time());
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
@@ -76,7 +77,7 @@ final class TopicBlocksTest {
   void aKeyInTwoQueuesIsReportedButAProducersOwnHashFunctionIsNot() {
     TopicConfig topic =
         new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
-    RetentionReport report = fixture.broker.operations().retention();
+    CompactionReport report = fixture.broker.operations().retention().compaction();
     fixture.broker.topics().createOrUpdate(topic);
     fixture.send(Requests.to("t").queue(0).property("KEYS", "a").body("old"));
     fixture.send(Requests.to("t").queue(1).property("KEYS", "b").body("other"));

@@ -40,7 +40,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())),
             RetentionReport.Unread::messages)
         .forEach(this::expiring);
-    worst(report.topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
+    worst(report.compaction().topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
   }
 
   /** Reports a forward jump of the clock for as long as the jump extends the retention. */

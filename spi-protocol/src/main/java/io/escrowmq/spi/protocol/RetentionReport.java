@@ -79,12 +79,9 @@ public interface RetentionReport {
     return Optional.empty();
   }
 
-  /**
-   * Returns the compacted topics in which a key was found in more than one queue, so that
-   * compaction cannot remove the key's old value. Based on samples.
-   */
-  default List<String> topicsWithSplitKeys() {
-    return List.of();
+  /** Returns the report on compacted topics. */
+  default CompactionReport compaction() {
+    return List::of;
   }
 
   /** Returns the space of the store's file system; empty if unknown, as for a database. */

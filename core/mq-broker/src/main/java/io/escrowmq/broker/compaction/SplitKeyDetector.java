@@ -7,6 +7,7 @@ import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
 import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
@@ -23,9 +24,10 @@ import java.util.stream.Collectors;
 /**
  * Finds the compacted topics in which a key has messages in its own queue and a value in another
  * queue. Compaction never removes such a value, so it becomes one of the oldest messages of its
- * queue, and only those are sampled. One thread inspects; {@link #topics} is thread-safe.
+ * queue, and only those are sampled. One thread inspects; {@link #topicsWithSplitKeys} is
+ * thread-safe.
  */
-public final class SplitKeyDetector {
+public final class SplitKeyDetector implements CompactionReport {
   private static final int SAMPLED_MESSAGES = 1_024;
   private static final Duration INTERVAL = Duration.ofHours(1);
 
@@ -43,7 +45,8 @@ public final class SplitKeyDetector {
   }
 
   /** Returns the topics in which the last inspection found a split key, sorted. */
-  public List<String> topics() {
+  @Override
+  public List<String> topicsWithSplitKeys() {
     return inspections.entrySet().stream()
         .filter(it -> it.getValue().split())
         .map(Map.Entry::getKey)

@@ -106,13 +106,9 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     return sizes;
   }
 
-  public SplitKeyDetector splitKeys() {
-    return splitKeys;
-  }
-
   @Override
-  public List<String> topicsWithSplitKeys() {
-    return splitKeys.topics();
+  public SplitKeyDetector compaction() {
+    return splitKeys;
   }
 
   @Override

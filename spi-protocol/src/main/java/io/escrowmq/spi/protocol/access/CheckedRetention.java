@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.access;
 
+import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Resource;
@@ -66,8 +67,10 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
   }
 
   @Override
-  public List<String> topicsWithSplitKeys() {
-    permissionChecker.requireCluster(PermissionChecker.GET);
-    return report.topicsWithSplitKeys();
+  public CompactionReport compaction() {
+    return () -> {
+      permissionChecker.requireCluster(PermissionChecker.GET);
+      return report.compaction().topicsWithSplitKeys();
+    };
   }
 }

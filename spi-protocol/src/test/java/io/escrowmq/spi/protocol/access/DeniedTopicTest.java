@@ -75,7 +75,7 @@ final class DeniedTopicTest {
           "RetentionReport.diskSpace",
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
-          "RetentionReport.topicsWithSplitKeys",
+          "CompactionReport.topicsWithSplitKeys",
           "RetentionReport.unseen",
           "Routes.brokers",
           "Routes.shardCount",

@@ -1,0 +1,9 @@
+package io.escrowmq.spi.protocol;
+
+import java.util.List;
+
+/** Reports the old values that compaction cannot remove. Thread-safe. */
+public interface CompactionReport {
+  /** Returns the compacted topics in which a sampled key was found in more than one queue. */
+  List<String> topicsWithSplitKeys();
+}
