@@ -18,6 +18,8 @@ final class EveryCallTest {
   /** What any known user may do, and why that is no harm. */
   private static final List<String> FOR_EVERYBODY =
       List.of(
+          // Reveals only the caller's own permissions.
+          "Authority.allows",
           // Without these nobody could log in.
           "Authority.enforced",
           "Authority.fourEyes",
