@@ -42,7 +42,7 @@ public final class IntakeMover implements Runnable {
   private static final int MAX_BATCH_ROWS = 1000;
   private static final int BACKLOG_ROWS = 500;
   private static final long MAX_BATCH_BYTES = 4L << 20;
-  private static final int MAX_POSTPONED_ROWS = 1000;
+  private static final int MAX_SKIPPED_ROWS = 1000;
   private static final Duration POSTPONE_DELAY = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -224,8 +224,9 @@ public final class IntakeMover implements Runnable {
   private void move() {
     long nowNs = dependencies.time().nanos();
     postponed.values().removeIf(row -> nowNs - row.untilNs() >= 0);
+    int maxRows = MAX_BATCH_ROWS + Math.min(postponed.size(), MAX_SKIPPED_ROWS);
     List<IntakeRow> rows =
-        table.read(MAX_BATCH_ROWS + postponed.size(), MAX_BATCH_BYTES).stream()
+        table.read(maxRows, MAX_BATCH_BYTES).stream()
             .filter(this::isEligible)
             .toList();
     if (rows.isEmpty()) {
@@ -379,10 +380,8 @@ public final class IntakeMover implements Runnable {
 
   private void postpone(IntakeRow row, Exception cause) {
     metrics.failures.increment();
-    if (postponed.size() < MAX_POSTPONED_ROWS) {
-      long untilNs = dependencies.time().nanos() + POSTPONE_DELAY.toNanos();
-      postponed.put(row.id(), new Postponed(untilNs, row.orderingKey()));
-    }
+    long untilNs = dependencies.time().nanos() + POSTPONE_DELAY.toNanos();
+    postponed.put(row.id(), new Postponed(untilNs, row.orderingKey()));
     LOG.warn(
         "intake {}: row {} for topic {} cannot be moved now; retrying in {} s: {}",
         name,
