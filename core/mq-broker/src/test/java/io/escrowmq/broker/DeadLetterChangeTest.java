@@ -274,6 +274,19 @@ final class DeadLetterChangeTest {
     assertThat(member.pop(9, 1_000)).isEmpty();
   }
 
+  @Test
+  void aMoveOfSeveralPagesUsesTheLeasesFromItsStart() {
+    fail(IntStream.range(0, 300).mapToObj(it -> "m" + it).toArray(String[]::new));
+    change(RESEND, LongStream.range(0, 300).toArray());
+    List<Got> leased =
+        IntStream.range(0, 300).mapToObj(_ -> member.pop(1, 1_000).getFirst()).toList();
+    member.ackAll(leased.subList(1, 299));
+
+    pullAndWait("orders", "%RETRY%g");
+
+    assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("m0", "m299");
+  }
+
   private void pullAndWait(String... topics) {
     for (String topic : topics) {
       BrokerFixture.get(

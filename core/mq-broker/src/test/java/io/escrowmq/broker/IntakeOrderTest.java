@@ -45,7 +45,9 @@ final class IntakeOrderTest {
   }
 
   private void enqueue(String key, String body) {
-    rows.add(new IntakeRow(rows.size(), "orders", key, 0, 0, Map.of(), StandardCharsets.UTF_8.encode(body), ""));
+    rows.add(
+        new IntakeRow(
+            rows.size(), "orders", key, 0, 0, Map.of(), StandardCharsets.UTF_8.encode(body), ""));
   }
 
   /** Fails each batch that has one of the first rows. */
@@ -63,7 +65,8 @@ final class IntakeOrderTest {
     @Override
     public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows batchRows) {
       if (batchRows.ids().getFirst() < FAILING_ROWS) {
-        return CompletableFuture.failedFuture(new StorageException.Overloaded("a trigger failed", Duration.ZERO, true));
+        return CompletableFuture.failedFuture(
+            new StorageException.Overloaded("a trigger failed", Duration.ZERO, true));
       }
       rows.removeIf(row -> batchRows.ids().contains(row.id()));
       return fixture.storage.write(batch).whenComplete((_, _) -> moved.complete(true));

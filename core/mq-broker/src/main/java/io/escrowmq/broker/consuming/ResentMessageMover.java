@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Moves the resent dead letters of a group that has changed from POP to pulling into the retry
@@ -44,18 +45,19 @@ final class ResentMessageMover {
 
   private void move(String group, QueueId source) {
     QueueId target = new QueueId(TopicNames.retryOf(group), 0);
+    // The leases are read once, because the commit of the first page drops all of them.
+    LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(readContext, group, source);
     for (List<Message> page = nextPage(group, source);
         !page.isEmpty();
         page = nextPage(group, source)) {
       WriteBatch.Builder batch = WriteBatch.builder();
       page.stream()
-          .filter(it -> isUnacknowledged(group, it))
+          .filter(it -> unacknowledged.test(it.queueOffset()))
           .forEach(
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
       StoreWrites.atomic(
           readContext.storage(), batch.add(OffsetTable.putOf(group, source, next)).build());
-      // The commit also drops the leases of the moved messages.
       readContext.offsets().commit(group, source, next);
     }
   }
@@ -64,11 +66,5 @@ final class ResentMessageMover {
     long offset = readContext.offsets().find(group, queue).orElse(0);
     return QueueMessages.page(
         readContext.log(), queue, offset, readContext.log().bounds(queue).max());
-  }
-
-  private boolean isUnacknowledged(String group, Message message) {
-    return PopDeliveryStatus.of(readContext, group, message.queueId(), message.queueOffset())
-        .map(PopDeliveryStatus::inFlight)
-        .orElse(true);
   }
 }

@@ -226,9 +226,7 @@ public final class IntakeMover implements Runnable {
     postponed.values().removeIf(row -> nowNs - row.untilNs() >= 0);
     int maxRows = MAX_BATCH_ROWS + Math.min(postponed.size(), MAX_SKIPPED_ROWS);
     List<IntakeRow> rows =
-        table.read(maxRows, MAX_BATCH_BYTES).stream()
-            .filter(this::isEligible)
-            .toList();
+        table.read(maxRows, MAX_BATCH_BYTES).stream().filter(this::isEligible).toList();
     if (rows.isEmpty()) {
       boolean idle = nowNs - lastActiveNs >= IDLE_AFTER.toNanos();
       table.await(idle ? IDLE_POLL_INTERVAL : POLL_INTERVAL, idle);

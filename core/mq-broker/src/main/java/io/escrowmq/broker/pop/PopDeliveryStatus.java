@@ -3,6 +3,9 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
  * The stored delivery status of one message for a POP group.
@@ -30,6 +33,17 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
             .orElse(new PopDeliveryStatus(false, 0)));
+  }
+
+  /** Returns a snapshot of the offsets that are in flight or undelivered. Reads the store. */
+  public static LongPredicate unacknowledged(ReadContext readContext, String group, QueueId queue) {
+    PopRows rows = new PopRows(group, queue);
+    long cursor = rows.cursor(readContext.storage().tables()).orElse(0);
+    Set<Long> leased =
+        rows.leases(readContext.storage().tables(), readContext.time()).stream()
+            .flatMap(lease -> lease.attempts().keySet().stream())
+            .collect(Collectors.toSet());
+    return offset -> offset >= cursor || leased.contains(offset);
   }
 
   /**
