@@ -18,6 +18,9 @@ import java.util.Optional;
 public final class PopConsumer extends GroupConsumer {
   private static final long LEASE_MS = 60_000;
 
+  /** The documented time for which lower priorities may overtake a level that was unreadable. */
+  private static final long READ_BACKOFF_MS = 5_000;
+
   private final SimulatedConnection connection;
   private final List<Receipt> inFlight = new ArrayList<>();
 
@@ -73,7 +76,9 @@ public final class PopConsumer extends GroupConsumer {
                 Delivery.of(message, answer.lease()),
                 receive(message, answer.lease().popTimeMs() + LEASE_MS)));
       }
-      if (!ordered && broker.node().isBucketReachable() && broker.node().names().size() == 1) {
+      if (!ordered
+          && broker.node().isBucketReachableSince(broker.nowMs() - READ_BACKOFF_MS)
+          && broker.node().names().size() == 1) {
         receipts.forEach(receipt -> group().checkPriority(receipt.pending(), broker.nowMs()));
       }
       receipts.forEach(receipt -> react(receipt, takeReaction()));

@@ -54,6 +54,7 @@ public final class SimulatedNode implements AutoCloseable {
   private Incarnation running;
   private int folders;
   private int starts;
+  private long bucketChangedAtMs = Long.MIN_VALUE;
 
   /** The contents of a store at one moment. */
   public interface Backup {
@@ -154,7 +155,14 @@ public final class SimulatedNode implements AutoCloseable {
   }
 
   public void setBucketReachable(boolean reachable) {
+    if (reachable != bucket.isReachable()) {
+      bucketChangedAtMs = time.nowMs();
+    }
     bucket.setReachable(reachable);
+  }
+
+  public boolean isBucketReachableSince(long timeMs) {
+    return bucket.isReachable() && bucketChangedAtMs <= timeMs;
   }
 
   public void restart() {
