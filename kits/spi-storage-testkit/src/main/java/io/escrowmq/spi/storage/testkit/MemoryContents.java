@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.testkit;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
@@ -9,12 +10,14 @@ import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entire state of a store, in plain collections. Guarded by the store's {@link
@@ -31,7 +34,12 @@ final class MemoryContents {
   /** Message positions by index key. */
   final Map<IndexKey, NavigableSet<Long>> index = new HashMap<>();
 
+  /** Changed only by {@link #putHold} and {@link #removeHold}. */
   final NavigableMap<HoldId, HeldMessage> held = new TreeMap<>();
+
+  /** The entries of {@link #held}, by wake-up time. */
+  final NavigableSet<HoldEntry> wakeUps =
+      new TreeSet<>(Comparator.comparingLong(HoldEntry::wakeAtMs).thenComparing(HoldEntry::id));
 
   /** The decisions of holds that were released or discarded, by hold id. */
   final Map<HoldId, HoldStatus> decided = new HashMap<>();
@@ -61,6 +69,20 @@ final class MemoryContents {
     }
   }
 
+  void putHold(HeldMessage hold) {
+    removeHold(hold.entry().id());
+    held.put(hold.entry().id(), hold);
+    wakeUps.add(hold.entry());
+  }
+
+  @Nullable HeldMessage removeHold(HoldId id) {
+    HeldMessage removed = held.remove(id);
+    if (removed != null) {
+      wakeUps.remove(removed.entry());
+    }
+    return removed;
+  }
+
   /**
    * Returns a copy of all readable state except the index. Messages are immutable and are shared.
    */
@@ -75,6 +97,7 @@ final class MemoryContents {
     });
     copy.visible.putAll(visible);
     copy.held.putAll(held);
+    copy.wakeUps.addAll(wakeUps);
     copy.decided.putAll(decided);
     tables.forEach((name, rows) -> copy.tables.put(name, new TreeMap<>(rows)));
     copy.lastStoreTimeMs = lastStoreTimeMs;

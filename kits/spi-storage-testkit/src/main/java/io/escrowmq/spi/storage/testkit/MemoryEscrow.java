@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 record MemoryEscrow(MemoryStoreLock storeLock, MemoryContents contents, MemoryWriter writer)
     implements Escrow {
 
-  private static final Comparator<HoldEntry> BY_WAKE_UP =
-      Comparator.comparingLong(HoldEntry::wakeAtMs).thenComparing(HoldEntry::id);
-
   @Override
   public Optional<HeldMessage> get(HoldId id) {
     return storeLock.withLock(() -> Optional.ofNullable(contents.held.get(id)));
@@ -36,10 +33,9 @@ record MemoryEscrow(MemoryStoreLock storeLock, MemoryContents contents, MemoryWr
   @Override
   public List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit) {
     return storeLock.withLock(() ->
-        entries(kind)
-            .filter(entry -> entry.wakeAtMs() < beforeMs)
-            .filter(entry -> after.isEmpty() || BY_WAKE_UP.compare(entry, after.get()) > 0)
-            .sorted(BY_WAKE_UP)
+        after.map(it -> contents.wakeUps.tailSet(it, false)).orElse(contents.wakeUps).stream()
+            .takeWhile(entry -> entry.wakeAtMs() < beforeMs)
+            .filter(entry -> entry.kind() == kind)
             .limit(limit)
             .toList());
   }

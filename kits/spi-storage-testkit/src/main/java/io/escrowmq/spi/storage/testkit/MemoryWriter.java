@@ -93,7 +93,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
     if (status(entry.id()).state() != HoldStatus.State.UNKNOWN) {
       return stateOf(entry.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
     }
-    contents.held.put(entry.id(), new HeldMessage(entry, message.copy()));
+    contents.putHold(new HeldMessage(entry, message.copy()));
     contents.decided.remove(entry.id());
     return Outcome.APPLIED;
   }
@@ -107,7 +107,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
   }
 
   private Outcome release(HoldId id) {
-    HeldMessage held = contents.held.remove(id);
+    HeldMessage held = contents.removeHold(id);
     if (held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
@@ -124,7 +124,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
   }
 
   private Outcome discard(HoldId id) {
-    HeldMessage held = contents.held.remove(id);
+    HeldMessage held = contents.removeHold(id);
     if (held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
@@ -140,7 +140,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
     }
     HoldEntry entry =
         held.entry().rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
-    contents.held.put(change.id(), new HeldMessage(entry, held.message()));
+    contents.putHold(new HeldMessage(entry, held.message()));
     return Outcome.APPLIED;
   }
 
