@@ -27,9 +27,10 @@ final class ResumeRulesTest {
 
   @Test
   void noHistoryLosesRepeatsOrReordersAMessage() {
-    Map<Result, Long> results = simulate(120_000, true);
+    int histories = Boolean.getBoolean("escrowmq.campaign") ? 120_000 : 30_000;
+    Map<Result, Long> results = simulate(histories, true);
     assertThat(results).doesNotContainKey(Result.WRONG);
-    assertThat(results.get(Result.EXACT)).isGreaterThan(100_000);
+    assertThat(results.get(Result.EXACT)).isGreaterThan(histories * 5L / 6);
   }
 
   @Test
