@@ -7,6 +7,7 @@ import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterChange.Effect;
@@ -121,6 +122,22 @@ final class DeadLetterChangeTest {
     change(RESEND, 0);
 
     assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("a");
+  }
+
+  @Test
+  void aGroupThatHasPoppedOnlyARemovedQueueReceivesTheLetter() {
+    fixture.send(Requests.to("orders").queue(3).body("a"));
+    giveUp(new PopFixture(fixture, "g", "orders").every(4, 3).pop(1, 1_000).getFirst());
+    fixture
+        .broker
+        .topics()
+        .changes()
+        .update(TopicConfig.of("orders", 1), TopicChanges.RemovedQueues.HIDE, 9);
+    fixture.restart();
+
+    change(RESEND, 0);
+
+    assertThat(PopFixture.bodies(member.pop(9, 1_000))).containsExactly("a");
   }
 
   @Test

@@ -12,8 +12,10 @@ import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Selects the queue through which one group receives a resent dead letter. A resent dead letter is
@@ -65,8 +67,13 @@ final class RetryQueueSelector {
     if (subscribesToRetries()) {
       return false;
     }
+    // The group may have popped only queues that have been removed since.
+    Set<QueueId> queues = new HashSet<>(readContext.checks().topics().readQueues(topic));
+    readContext.offsets().all(group).keySet().stream()
+        .filter(it -> it.topic().equals(topic))
+        .forEach(queues::add);
     boolean hasCursor = false;
-    for (QueueId queue : readContext.checks().topics().readQueues(topic)) {
+    for (QueueId queue : queues) {
       OptionalLong cursor = PopDeliveryStatus.cursor(readContext, group, queue);
       if (cursor.isPresent() && offset(queue) > cursor.getAsLong() && offset(pulledRetries) >= 0) {
         return false; // The group has pulled since its last pop.
