@@ -20,6 +20,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,9 @@ final class MessageDispatcher {
   private final Map<String, SendAccumulator<PendingSend>> accumulators = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
   private final CallbackPool callbacks;
+
+  /** Read-locked from the release of a send's capacity until its callback is submitted. */
+  private final ReadWriteLock finishing = new StampedLock().asReadWriteLock();
 
   /** Identifies the messages that are ordered relative to each other. */
   private record OrderingScope(String topic, String orderingKey) {}
@@ -256,22 +261,27 @@ final class MessageDispatcher {
       units += unitsOf(send.message());
       async += send.isAsync() ? 1 : 0;
     }
-    capacity.release(units);
-    if (async == sends.size()) {
-      callbacks.execute(async, i -> completion.accept(futures.get(i), i));
-      return;
-    }
-    int[] asyncIndexes = new int[async];
-    for (int i = 0, found = 0; i < sends.size(); i++) {
-      if (sends.get(i).isAsync()) {
-        asyncIndexes[found++] = i;
-      } else {
-        completion.accept(futures.get(i), i);
+    finishing.readLock().lock();
+    try {
+      capacity.release(units);
+      if (async == sends.size()) {
+        callbacks.execute(async, i -> completion.accept(futures.get(i), i));
+        return;
       }
-    }
-    if (async > 0) {
-      callbacks.execute(
-          async, i -> completion.accept(futures.get(asyncIndexes[i]), asyncIndexes[i]));
+      int[] asyncIndexes = new int[async];
+      for (int i = 0, found = 0; i < sends.size(); i++) {
+        if (sends.get(i).isAsync()) {
+          asyncIndexes[found++] = i;
+        } else {
+          completion.accept(futures.get(i), i);
+        }
+      }
+      if (async > 0) {
+        callbacks.execute(
+            async, i -> completion.accept(futures.get(asyncIndexes[i]), asyncIndexes[i]));
+      }
+    } finally {
+      finishing.readLock().unlock();
     }
   }
 
@@ -324,6 +334,9 @@ final class MessageDispatcher {
     if (capacity.tryAcquire(
         maxInFlight, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
       capacity.release(maxInFlight);
+    }
+    if (finishing.writeLock().tryLock(1, TimeUnit.SECONDS)) {
+      finishing.writeLock().unlock();
     }
     ClientFutures.awaitCompletion(
         ClientFutures.allCompleted(decisions.values()), TimeUnit.SECONDS.toNanos(1));
