@@ -164,7 +164,11 @@ public final class GroupModel {
     PendingDelivery delivery =
         candidates.stream()
             .filter(it -> isDeliverable(it, attempts, nowMs))
-            .max(Comparator.comparing(it -> it.isRequired(nowMs)))
+            // Two resends of one letter look alike, so a due copy is matched before a leased one.
+            .max(
+                Comparator.<PendingDelivery, Boolean>comparing(
+                        it -> it.isRequired(nowMs) && it.availableAtMs() <= nowMs)
+                    .thenComparing(it -> it.isRequired(nowMs)))
             .orElseThrow(() ->
                 Invariant.DELIVERY.violation(
                     "%s reached %s too early, or with the wrong count of %s attempts",
