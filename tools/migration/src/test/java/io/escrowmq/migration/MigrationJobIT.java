@@ -20,6 +20,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -280,6 +281,7 @@ final class MigrationJobIT {
   }
 
   @Test
+  @Tag("campaign")
   @ResourceLock(value = "everything", mode = ResourceAccessMode.READ)
   void goesOnWhereAKilledRunWas() throws Exception {
     Path data = folder.resolve("killed");
