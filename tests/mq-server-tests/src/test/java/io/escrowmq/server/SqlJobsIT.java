@@ -490,7 +490,8 @@ final class SqlJobsIT {
   @Tag("campaign")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void manyRandomChangesAreRefusedOrTheTablesEqualARecount() throws SQLException {
-    changeRandomly(Long.getLong("escrowmq.seed", 1), 4, 25);
+    // The server in this JVM would refuse escrowmq.seed as an unknown setting.
+    changeRandomly(Long.getLong("jobs.seed", new Random().nextInt(1_000_000)), 4, 25);
   }
 
   private static void changeRandomly(long seed, int jobs, int changes) throws SQLException {
