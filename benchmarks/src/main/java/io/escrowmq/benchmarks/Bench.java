@@ -58,7 +58,7 @@ public final class Bench {
         --dir DIR            where files are written (default ./target/bench); measure the disk you will use
         --seconds N          length of each measurement (default 8; growth: 1; speed: 2; streams: 16)
         --address HOST:PORT  client, delay: measure a server that is running already (any RocketMQ name server)
-        --storage TYPE       engine, transactions, delay, light, growth: commitlog (default), rocksdb or jdbc
+        --storage TYPE       engine, delay, light, growth: commitlog (default), rocksdb or jdbc
         --minutes N          soak: duration (default 30)
         --idle-transaction   soak: yes (default) or no
         --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a temporary one); leaves tables in its schema
@@ -80,6 +80,11 @@ public final class Bench {
         --secured yes        client, transactions, delay: the EscrowMQ server requires authentication, and clients sign their requests
         --durability LEVEL   client, transactions, delay, light, http, mqtt: durable (default) or written
 
+      options of transactions:
+        --storage A,B        commitlog (default), rocksdb, jdbc (on H2), or a temporary postgresql or mysql (needs mysqld, or MQ_MYSQLD);
+                             postgresql+1ms and mysql+1ms add that time to each round trip to the database
+        --what A,B           plain, transactional (default: both)
+        --warm-seconds N     warm-up of each server and kind of send (default: three times --seconds)
       options of streams; the first four take comma-separated lists and default to all values:
         --what PARTS         backlog, latency, kill
         --topology NAMES     stateless, count, windowed (latency: only count by default; kill: always count)
@@ -166,7 +171,7 @@ public final class Bench {
     all.put("archive", () -> new ArchiveBenchmark(setup).run());
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
-    all.put("transactions", () -> new TransactionBenchmark(setup).run());
+    all.put("transactions", () -> configured(() -> new TransactionBenchmark(setup)).run());
     all.put("http", () -> new ProtocolBenchmark(setup, ComparedProtocol.HTTP).run());
     all.put("mqtt", () -> new ProtocolBenchmark(setup, ComparedProtocol.MQTT).run());
     all.put("devices", () -> new DeviceBenchmark(setup).run());

@@ -65,23 +65,32 @@ record BenchmarkServers(
     }
   }
 
-  private boolean hasRocketMq() {
+  boolean hasRocketMq() {
     return setup.options().containsKey("rocketmq");
   }
 
   private void withEscrowMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
+    withEscrowMq(
+        "EscrowMQ",
+        List.of("--escrowmq.storage.type=" + setup.option("storage", "commitlog")),
+        measurement);
+  }
+
+  void withEscrowMq(
+      String name, List<String> storeSettings, ThrowingConsumer<BenchmarkTarget> measurement)
+      throws Exception {
     String durability = setup.option("durability", "durable");
     boolean secured = setup.option("secured", "no").equals("yes");
     List<String> settings = new ArrayList<>(extraSettings);
     settings.add("--escrowmq.storage.durability=" + durability);
-    settings.add("--escrowmq.storage.type=" + setup.option("storage", "commitlog"));
+    settings.addAll(storeSettings);
     settings.addAll(secured ? ApplicationUser.SETTINGS : List.of());
     Path home = setup.folder("client");
     try (DeleteOnClose _ = new DeleteOnClose(home);
         ServerProcess server = BenchmarkSetup.server(home, flags, settings)) {
       measurement.accept(
           new BenchmarkTarget(
-              "EscrowMQ, " + durability + (secured ? ", secured" : ""),
+              name + ", " + durability + (secured ? ", secured" : ""),
               server.nameServer(),
               server.grpc(),
               Optional.of(server.pid()),
@@ -89,7 +98,7 @@ record BenchmarkServers(
     }
   }
 
-  private void withRocketMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
+  void withRocketMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
     Path jars = Path.of(setup.option("rocketmq", "")).toAbsolutePath();
     boolean synced = setup.option("durability", "durable").equals("durable");
     Path home = setup.folder("rocketmq");

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** Starts and observes the processes of a benchmark. */
 public final class BenchmarkProcesses {
@@ -25,6 +26,42 @@ public final class BenchmarkProcesses {
         .totalCpuDuration()
         .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
         .toNanos();
+  }
+
+  /** Returns the CPU time of a process and its running children, in nanoseconds. */
+  public static long cpuNanosWithChildren(ProcessHandle parent) {
+    return Stream.concat(Stream.of(parent), parent.children())
+        .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+        .sum();
+  }
+
+  /** Returns the CPU time of a JVM's JIT compiler in nanoseconds, or 0 except on Linux. */
+  public static long compilerNanos(ProcessHandle process) throws IOException {
+    return threadNanos(process, " CompilerThre");
+  }
+
+  /**
+   * Returns the CPU time of the running threads whose name contains a text, or 0 except on Linux.
+   */
+  public static long threadNanos(ProcessHandle process, String name) throws IOException {
+    Path tasks = Path.of("/proc/" + process.pid(), "task");
+    if (!Files.exists(tasks)) {
+      return 0;
+    }
+    try (Stream<Path> threads = Files.list(tasks)) {
+      return threads.mapToLong(thread -> nanosIfNamed(thread, name)).sum();
+    }
+  }
+
+  private static long nanosIfNamed(Path thread, String name) {
+    try {
+      return Files.readString(thread.resolve("comm")).contains(name)
+          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
+          : 0;
+    } catch (IOException ended) {
+      // The thread has ended since the directory was listed.
+      return 0;
+    }
   }
 
   /** Returns the CPU time that this process has used so far. */

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 public final class SimulatedLine implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 1_400;
+  private static final int UNLIMITED_CHUNK_BYTES = 64 * 1024;
   private static final int MAX_QUEUED_CHUNKS = 256;
 
   private final ServerSocket listener;
@@ -34,6 +35,7 @@ public final class SimulatedLine implements AutoCloseable {
   private volatile boolean cut;
   private volatile long nanosPerByte;
   private volatile long delayNanos;
+  private volatile int chunkBytes = CHUNK_BYTES;
 
   /** Bytes in transit, and the time at which to deliver them. An empty chunk ends the stream. */
   private record Chunk(ByteBuffer data, long dueNanos) {}
@@ -69,6 +71,15 @@ public final class SimulatedLine implements AutoCloseable {
   public void slowDown(long bytesPerSecond, Duration roundTrip) {
     nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
     delayNanos = roundTrip.toNanos() / 2;
+  }
+
+  /**
+   * Adds a round-trip time without limiting the bandwidth. New connections forward large chunks,
+   * which takes less processor time.
+   */
+  public void delay(Duration roundTrip) {
+    chunkBytes = UNLIMITED_CHUNK_BYTES;
+    slowDown(Long.MAX_VALUE, roundTrip);
   }
 
   /** Returns the bytes delivered so far in both directions, without TCP headers. */
@@ -125,7 +136,7 @@ public final class SimulatedLine implements AutoCloseable {
 
   private void receive(Socket from, BlockingQueue<Chunk> chunks, Semaphore room)
       throws IOException, InterruptedException {
-    byte[] buffer = new byte[CHUNK_BYTES];
+    byte[] buffer = new byte[chunkBytes];
     long sentNanos = System.nanoTime();
     InputStream in = from.getInputStream();
     for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
