@@ -3,7 +3,7 @@ package io.escrowmq.benchmarks.speed;
 import static io.escrowmq.benchmarks.harness.BenchmarkSetup.format;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
-import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.benchmarks.speed.MeasurementRunner.Backlog;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +27,6 @@ final class BacklogBenchmark {
   private final LinePlot plot;
   private final List<LatencyResult> coldLatencies = new ArrayList<>();
   private final List<Measurement> coldReads = new ArrayList<>();
-
-  /** A topic that no consumer has read yet. */
-  private record Backlog(TopicSpec topic, long messages) {
-    long bytes() {
-      return messages * topic.bodyBytes();
-    }
-  }
 
   BacklogBenchmark(SpeedRun run) {
     this.run = run;
@@ -117,7 +110,7 @@ final class BacklogBenchmark {
     run.print(ResultTable.ofReading(title, bodyBytes, sides, coldReads.reversed()));
     run.save(plot, "latency-by-backlog.png");
     if (rest.isPresent()) {
-      var _ = runner.readBack(full, rest.get().topic(), rest.get().messages(), _ -> {});
+      var _ = runner.readBack(full, rest.get().topic(), rest.get().messages());
     }
   }
 
@@ -150,19 +143,8 @@ final class BacklogBenchmark {
 
   /** Sends at a fixed rate for as long as a consumer reads the backlog from the disk. */
   private void readCold(ComparedServer side, Backlog backlog, double rate) throws Exception {
-    PageCache.evict(side.broker().directory());
-    TopicSpec live = runner.createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
-    long acknowledged;
-    try (MessageSender sender = side.broker().sender(live)) {
-      acknowledged = MeasurementRunner.leadIn(sender, rate);
-      coldReads.add(
-          runner.readBack(
-              side,
-              backlog.topic(),
-              backlog.messages(),
-              ended -> coldLatencies.add(runner.paced(side, sender, rate, Long.MAX_VALUE, ended))));
-    }
-    acknowledged += coldLatencies.getLast().measurement().messages();
-    var _ = runner.readBack(side, live, acknowledged, _ -> {});
+    MeasurementRunner.ColdTurn turn = runner.coldTurn(side, backlog, rate);
+    coldLatencies.add(turn.sends());
+    coldReads.add(turn.read());
   }
 }

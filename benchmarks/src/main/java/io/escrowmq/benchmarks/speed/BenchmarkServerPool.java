@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts each compared server when a measurement first needs it, and keeps the server running so
@@ -31,6 +32,7 @@ final class BenchmarkServerPool implements AutoCloseable {
   private final Path home;
   private final Map<String, MeasuredBroker> running = new LinkedHashMap<>();
   private final Thread interruptionHook = new Thread(this::cleanUpAfterSignal);
+  private MeasuredBroker.@Nullable Provider kafkaProvider;
   private int started;
   private boolean deleteLogs;
 
@@ -80,6 +82,18 @@ final class BenchmarkServerPool implements AutoCloseable {
         name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, List.of(settings)), true, 0);
   }
 
+  /** Returns three replicating servers with one shard and the default settings. */
+  ComparedServer defaultCluster() throws Exception {
+    String name = "3 x EscrowMQ";
+    return new ComparedServer(
+        name, escrowMq(name, BenchmarkSetup.serverJar(), MemberSettings.of(1), List.of()), true, 0);
+  }
+
+  /** Returns a server without any changed setting. Its store is empty at the first call. */
+  ComparedServer unconfigured() throws Exception {
+    return withoutRecycling("EscrowMQ, new store");
+  }
+
   ComparedServer cluster() throws Exception {
     String name = "three servers";
     return new ComparedServer(
@@ -121,19 +135,42 @@ final class BenchmarkServerPool implements AutoCloseable {
    * not select that configuration.
    */
   Optional<ComparedServer> kafka(boolean synced) throws Exception {
+    return kafka(
+        "", synced, folder -> kafkaProvider().start(folder, kafkaFlags(), options.allWords()));
+  }
+
+  private Optional<ComparedServer> kafka(String prefix, boolean synced, Starter starter)
+      throws Exception {
     if (!options.sides().contains(synced ? "kafka" : "kafka-written")) {
       return Optional.empty();
     }
+    MeasuredBroker broker = broker(prefix + "Kafka", starter);
+    String name = prefix + broker.name() + (synced ? ", synced" : ", not synced");
+    return Optional.of(new ComparedServer(name, broker, synced, 0));
+  }
+
+  /** Like {@link #kafka(boolean)}, for three brokers. */
+  Optional<ComparedServer> kafkaCluster(boolean synced) throws Exception {
+    return kafka(
+        "3 x ",
+        synced,
+        folder -> kafkaProvider().startReplicated(folder, kafkaFlags(), options.allWords()));
+  }
+
+  /**
+   * Loads Kafka's module once, because its clients find classes through one context class loader.
+   */
+  private MeasuredBroker.Provider kafkaProvider() throws IOException {
+    if (kafkaProvider == null) {
+      kafkaProvider = KafkaModule.load(MeasuredBroker.Provider.class);
+    }
+    return kafkaProvider;
+  }
+
+  private static List<String> kafkaFlags() {
     List<String> flags = ServerFlags.broker();
     flags.add(KafkaModule.loggingFlag());
-    MeasuredBroker broker =
-        broker(
-            "Kafka",
-            folder ->
-                KafkaModule.load(MeasuredBroker.Provider.class)
-                    .start(folder, flags, options.allWords()));
-    String name = broker.name() + (synced ? ", synced" : ", not synced");
-    return Optional.of(new ComparedServer(name, broker, synced, 0));
+    return flags;
   }
 
   private long steadyAfterBytes() {
@@ -194,7 +231,7 @@ final class BenchmarkServerPool implements AutoCloseable {
     if (broker == null) {
       broker = starter.start(Files.createDirectories(folderOf(name)));
       running.put(name, broker);
-      setup.print("%n%s: process %s%n", name, broker.processes().getFirst().pid());
+      setup.print("%n%s: processes %s%n", name, broker.processes());
       broker.settings().forEach(line -> setup.print("  %s%n", line));
     }
     return broker;

@@ -11,6 +11,11 @@ record Measurement(long messages, long nanos, ResourceUsage usage) {
     return total / (double) messages;
   }
 
+  /** Returns the bytes written to the device per message, or NaN if the device has no counters. */
+  double writtenPerMessage() {
+    return usage.deviceWrittenBytes() == 0 ? Double.NaN : perMessage(usage.deviceWrittenBytes());
+  }
+
   /** Returns the servers' CPU time in percent of one core. */
   double serverCorePercent() {
     return 100.0 * usage.serverNanos() / nanos;

@@ -1,11 +1,14 @@
 package io.escrowmq.benchmarks.speed;
 
 import io.escrowmq.benchmarks.harness.ThrowingConsumer;
+import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
-import org.HdrHistogram.Histogram;
 
 /**
  * Performs the measurements of {@code ./mq bench speed}. One round on one server, called a
@@ -46,6 +48,16 @@ final class MeasurementRunner {
   private record WarmUp(MeasuredBroker broker, String load) {}
 
   private record RateKey(ComparedServer side, Workload workload) {}
+
+  /** A topic and the number of its acknowledged messages. */
+  record Backlog(TopicSpec topic, long messages) {
+    long bytes() {
+      return messages * topic.bodyBytes();
+    }
+  }
+
+  /** The read of a backlog from the disk, and the sends during that read. */
+  record ColdTurn(LatencyResult sends, Measurement read) {}
 
   /** One round of a measurement on one server. */
   @FunctionalInterface
@@ -87,7 +99,7 @@ final class MeasurementRunner {
     boolean compiling = true;
     for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? minNanos : 0); i++) {
       ResourceUsage usage =
-          turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN).sent().usage();
+          turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN, () -> {}).sent().usage();
       compiling = usage.compilerNanos() > usage.serverNanos() * MAX_WARM_COMPILER_SHARE;
     }
   }
@@ -132,7 +144,7 @@ final class MeasurementRunner {
         alternate(
             sides,
             options.number("turns"),
-            side -> turn(side, workload, options.seconds("seconds")),
+            side -> turn(side, workload, options.seconds("seconds"), this::flush),
             ThroughputResult::plus);
     for (int i = 0; i < sides.size(); i++) {
       topRates.put(new RateKey(sides.get(i), workload), results.get(i).sent().perSecond());
@@ -178,7 +190,16 @@ final class MeasurementRunner {
     return alternate(List.of(side), workload).getFirst().sent().perSecond();
   }
 
-  private ThroughputResult turn(ComparedServer side, Workload workload, Duration length)
+  /**
+   * Writes the dirty pages before and after a measurement, so that the bytes written include the
+   * server's unsynced writes and exclude earlier ones.
+   */
+  private void flush() throws IOException {
+    PageCache.flush(directory);
+  }
+
+  private ThroughputResult turn(
+      ComparedServer side, Workload workload, Duration length, ThrowingRunnable flush)
       throws Exception {
     TopicSpec topic = createTopic(side, workload.bodyBytes(), workload.goal());
     UsageMeter meter = new UsageMeter(side.broker());
@@ -187,16 +208,18 @@ final class MeasurementRunner {
     try (SendLoad load = workload.open(side.broker(), topic)) {
       // The first send connects and fetches the route.
       acknowledged = load.run(length, 1);
+      flush.run();
       ResourceUsage before = meter.now();
       long startNanos = System.nanoTime();
       long messages = load.run(length, maxTurnMessages(topic));
       long nanos = System.nanoTime() - startNanos;
       meter.awaitQuiet();
+      flush.run();
       sent = new Measurement(messages, nanos, meter.now().since(before));
       acknowledged += messages;
     }
     sentBytes.merge(side.broker(), acknowledged * topic.bodyBytes(), Long::sum);
-    return new ThroughputResult(sent, readBack(side, topic, acknowledged, _ -> {}));
+    return new ThroughputResult(sent, readBack(side, topic, acknowledged));
   }
 
   /**
@@ -207,7 +230,8 @@ final class MeasurementRunner {
     return options.bytes("retention-mb") * 2 / 5 / topic.bodyBytes();
   }
 
-  private LatencyResult pacedTurn(ComparedServer side, int bodyBytes, double rate, Duration length)
+  /** Measures the latency of one server at a fixed rate, and reads the messages back. */
+  LatencyResult pacedTurn(ComparedServer side, int bodyBytes, double rate, Duration length)
       throws Exception {
     TopicSpec topic = createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
     long messages = Math.clamp((long) (rate * length.toMillis() / 1e3), 1, maxTurnMessages(topic));
@@ -219,16 +243,36 @@ final class MeasurementRunner {
     }
     acknowledged += result.measurement().messages();
     sentBytes.merge(side.broker(), acknowledged * bodyBytes, Long::sum);
-    var _ = readBack(side, topic, acknowledged, _ -> {});
+    var _ = readBack(side, topic, acknowledged);
     return result;
+  }
+
+  /**
+   * Evicts a backlog from the page cache, and sends to another topic at a fixed rate from the
+   * backlog's first received message to its last. Keeps the backlog.
+   */
+  ColdTurn coldTurn(ComparedServer side, Backlog backlog, double rate) throws Exception {
+    PageCache.evict(side.broker());
+    TopicSpec live = createTopic(side, backlog.topic().bodyBytes(), TopicSpec.Goal.LATENCY);
+    List<LatencyResult> sends = new ArrayList<>();
+    long acknowledged;
+    Measurement read;
+    try (MessageSender sender = side.broker().sender(live)) {
+      acknowledged = leadIn(sender, rate);
+      read =
+          read(side, backlog, ended -> sends.add(paced(side, sender, rate, Long.MAX_VALUE, ended)));
+    }
+    var _ = readBack(side, live, acknowledged + sends.getFirst().measurement().messages());
+    return new ColdTurn(sends.getFirst(), read);
   }
 
   /**
    * Sends unmeasured messages at the given rate for a short time, to prepare a sender for {@link
    * #paced}. Returns the number of acknowledged messages.
    */
-  static long leadIn(MessageSender sender, double rate) throws Exception {
+  private long leadIn(MessageSender sender, double rate) throws Exception {
     sender.sendAndWait();
+    flush();
     return 1
         + new OpenLoopLoad(sender)
             .run(rate, (long) (rate * LEAD_IN_SECONDS), () -> false)
@@ -239,7 +283,7 @@ final class MeasurementRunner {
    * Sends at a fixed rate while {@code StallProbes} measures the machine's own disk and scheduling
    * delays; see {@link OpenLoopLoad#run}.
    */
-  LatencyResult paced(
+  private LatencyResult paced(
       ComparedServer side,
       MessageSender sender,
       double rate,
@@ -251,11 +295,14 @@ final class MeasurementRunner {
     ResourceUsage before = meter.now();
     try (StallProbes probes = new StallProbes(directory)) {
       long startNanos = System.nanoTime();
-      Histogram sends = load.run(rate, maxMessages, finished);
+      Instant start = Instant.now();
+      long messages = load.run(rate, maxMessages, finished).getTotalCount();
       long nanos = System.nanoTime() - startNanos;
       StallProbes.Stalls stalls = probes.stop();
-      ResourceUsage usage = meter.now().since(before);
-      return new LatencyResult(sends, stalls, new Measurement(sends.getTotalCount(), nanos, usage));
+      flush();
+      ResourceUsage usage = meter.now().since(before).withoutWritten(stalls.writtenBytes());
+      return new LatencyTimeline(start, startNanos, stalls)
+          .result(load.sends(), new Measurement(messages, nanos, usage));
     }
   }
 
@@ -281,29 +328,37 @@ final class MeasurementRunner {
   /**
    * Reads a whole topic, checks that exactly the acknowledged messages were stored and received,
    * and discards the topic.
+   */
+  Measurement readBack(ComparedServer side, TopicSpec topic, long acknowledged) throws Exception {
+    Measurement read = read(side, new Backlog(topic, acknowledged), _ -> {});
+    side.broker().discard(topic);
+    new UsageMeter(side.broker()).awaitQuiet();
+    return read;
+  }
+
+  /**
+   * Reads and recounts a topic.
    *
-   * @param meanwhile runs while the consumer reads, and receives a test of whether the read has
+   * @param meanwhile runs after the first message, and receives a test of whether the read has
    *     ended
    */
-  Measurement readBack(
-      ComparedServer side,
-      TopicSpec topic,
-      long acknowledged,
-      ThrowingConsumer<BooleanSupplier> meanwhile)
+  private Measurement read(
+      ComparedServer side, Backlog backlog, ThrowingConsumer<BooleanSupplier> meanwhile)
       throws Exception {
+    TopicSpec topic = backlog.topic();
+    long acknowledged = backlog.messages();
     UsageMeter meter = new UsageMeter(side.broker());
     ReadBackVerifier readBack = new ReadBackVerifier(topic, acknowledged);
     ResourceUsage before = meter.now();
     ResourceUsage usage;
     try (AutoCloseable _ = side.broker().read(topic, readBack)) {
+      readBack.awaitStart();
       meanwhile.accept(readBack::hasEnded);
       readBack.awaitEnd();
       usage = meter.now().since(before);
     }
     readBack.verify(side.name(), side.broker().storedMessages(topic));
     verifiedMessages += acknowledged;
-    side.broker().discard(topic);
-    meter.awaitQuiet();
     return new Measurement(acknowledged, readBack.nanos(), usage);
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.benchmarks.speed;
 
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,6 +38,7 @@ final class OpenLoopLoad {
   private final LongConsumer sleeper;
   private final Histogram latencies = new AtomicHistogram(MAX_LATENCY_NANOS, 3);
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private final IntervalLog sends = new IntervalLog();
   private long sent;
 
   /** Creates a load on the system clock. */
@@ -87,6 +89,11 @@ final class OpenLoopLoad {
     return result;
   }
 
+  /** Returns the interval from each message's scheduled send time to its acknowledgement. */
+  List<Interval> sends() {
+    return sends.finish();
+  }
+
   /**
    * Sends until {@code untilCount} messages have been sent in total. If the client has no capacity,
    * pauses briefly and returns.
@@ -109,7 +116,9 @@ final class OpenLoopLoad {
 
   private void complete(long dueNanos, @Nullable Throwable failure) {
     if (failure == null) {
-      latencies.recordValue(Math.min(MAX_LATENCY_NANOS, nanoClock.getAsLong() - dueNanos));
+      long nowNanos = nanoClock.getAsLong();
+      sends.add(dueNanos, nowNanos);
+      latencies.recordValue(Math.min(MAX_LATENCY_NANOS, nowNanos - dueNanos));
     } else {
       firstFailure.compareAndSet(null, failure);
     }

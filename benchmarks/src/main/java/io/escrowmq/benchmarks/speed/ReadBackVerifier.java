@@ -18,6 +18,7 @@ final class ReadBackVerifier implements MeasuredBroker.ReadListener {
 
   private final TopicSpec topic;
   private final long acknowledged;
+  private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private long messages;
   private long bodyBytes;
@@ -35,6 +36,7 @@ final class ReadBackVerifier implements MeasuredBroker.ReadListener {
     lastNanos = System.nanoTime();
     if (messages == 0) {
       firstNanos = lastNanos;
+      started.countDown();
     }
     messages += count;
     bodyBytes += bytes;
@@ -46,12 +48,18 @@ final class ReadBackVerifier implements MeasuredBroker.ReadListener {
   @Override
   public synchronized void failed(Throwable cause) {
     failure = cause;
+    started.countDown();
     ended.countDown();
   }
 
   /** Returns whether all messages have arrived, or the consumer has failed or stalled. */
   boolean hasEnded() {
     return ended.getCount() == 0 || System.nanoTime() - lastNanos > MAX_PAUSE.toNanos();
+  }
+
+  /** Waits until the first message has arrived, or the consumer has failed or stalled. */
+  void awaitStart() throws InterruptedException {
+    boolean _ = started.await(MAX_PAUSE.toSeconds(), TimeUnit.SECONDS);
   }
 
   void awaitEnd() throws InterruptedException {

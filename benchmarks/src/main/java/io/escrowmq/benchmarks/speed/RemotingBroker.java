@@ -54,6 +54,9 @@ final class RemotingBroker implements MeasuredBroker {
   /** A separate client for consuming, so that sends do not queue behind responses to pulls. */
   private final EscrowClient consumer;
 
+  /** Numbers the consumer groups, so that every read starts at the beginning of its topic. */
+  private int readers;
+
   /**
    * The running server processes of EscrowMQ or RocketMQ.
    *
@@ -260,7 +263,7 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public AutoCloseable read(TopicSpec topic, ReadListener listener) {
     return consumer.listen(
-        Listening.to(topic.name(), topic.name() + "-reader").byQueue().concurrency(READ_THREADS),
+        Listening.to(topic.name(), "reader-" + readers++).byQueue().concurrency(READ_THREADS),
         READ_BATCH_SIZE,
         messages -> {
           long bodyBytes = 0;

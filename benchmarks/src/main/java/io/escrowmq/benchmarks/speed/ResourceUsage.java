@@ -32,6 +32,11 @@ record ResourceUsage(
     return combine(before, (now, earlier) -> Math.max(0, now - earlier));
   }
 
+  /** Returns this usage without bytes that the benchmark itself wrote. */
+  ResourceUsage withoutWritten(long bytes) {
+    return since(new ResourceUsage(0, 0, 0, 0, bytes, 0));
+  }
+
   private ResourceUsage combine(ResourceUsage other, LongBinaryOperator operator) {
     return new ResourceUsage(
         operator.applyAsLong(serverNanos, other.serverNanos),

@@ -6,7 +6,6 @@ import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -15,8 +14,6 @@ import java.util.stream.IntStream;
  * other row.
  */
 final class ResultTable {
-
-  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final String title;
   private final List<String> columns;
@@ -47,13 +44,11 @@ final class ResultTable {
             "of it JIT",
             "% of core",
             "client ns",
-            "device B/B");
+            "device B/B",
+            "B written");
     for (int i = 0; i < sides.size(); i++) {
       Measurement sent = results.get(i).sent();
       ResourceUsage usage = sent.usage();
-      // Omit the write amplification of a server that does not sync, because its messages may never
-      // reach the device.
-      double bodyBytes = sides.get(i).synced() ? workload.bodyBytes() : Double.NaN;
       table.add(
           sides.get(i).name(),
           sent.perSecond(),
@@ -64,9 +59,8 @@ final class ResultTable {
           sent.perMessage(usage.compilerNanos()),
           sent.serverCorePercent(),
           sent.perMessage(usage.clientNanos()),
-          usage.deviceWrittenBytes() == 0
-              ? Double.NaN
-              : sent.perMessage(usage.deviceWrittenBytes()) / bodyBytes);
+          sent.writtenPerMessage() / workload.bodyBytes(),
+          sent.writtenPerMessage());
     }
     return table;
   }
@@ -126,11 +120,11 @@ final class ResultTable {
         result.millis(99.9),
         result.millis(99.996),
         result.millis(100),
-        (double) result.sendsOver(LATE_NANOS),
-        LatencyResult.millis(result.stalls().disk(), 99),
-        LatencyResult.millis(result.stalls().disk(), 100),
-        LatencyResult.millis(result.stalls().sleep(), 99),
-        LatencyResult.millis(result.stalls().sleep(), 100),
+        (double) result.sendsOver(LatencyTimeline.SLOW_SEND_NANOS),
+        LatencyResult.millis(result.disk(), 99),
+        LatencyResult.millis(result.disk(), 100),
+        LatencyResult.millis(result.sleep(), 99),
+        LatencyResult.millis(result.sleep(), 100),
         result.measurement().serverCorePercent());
   }
 

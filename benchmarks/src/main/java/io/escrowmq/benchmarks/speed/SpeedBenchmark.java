@@ -33,22 +33,27 @@ public final class SpeedBenchmark {
                              rate and latency with --backlog-mb unread, beside a new store
             flood            a quiet client's latency and errors while another client floods, with and without a quota, beside Kafka;
                              compares the numbers of acknowledged and stored messages instead of reading them back
-        --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send); default: all
+            replicas         three replicating servers with default settings beside three Kafka brokers, for each of --sizes
+            empty            latency at --rate on a new store with default settings, beside Kafka: the median of the turns,
+                             each second's slowest send, and the sends over 20 ms in seconds without a stall of the machine
+            cold             the same while a consumer reads --cold-mb from the disk, and that consumer's rate
+        --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send and replicas); default: all
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
         --baseline-jar JAR   send, tail, curve, single, batches, flood: an mq-server.jar as a further side, without --set and --server-flags
         --mosquitto FILE     light: the Mosquitto program as a further side
-        --turns N            turns of each side in a measurement (default 3)
-        --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4)
+        --turns N            turns of each side in a measurement (default 3; empty, cold: 5)
+        --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4; empty: 10)
         --warm-seconds N     warm-up of each server process for each kind of load (default 10; longer while the JIT compiler is busy)
-        --sizes N,M          send: body sizes in bytes (default 100,1024,8192); --size: of most other parts (default 1024)
+        --sizes N,M          body sizes in bytes of send (default 100,1024,8192) and replicas (100,1024); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
+        --rate N             empty, cold: messages per second (default 10000)
         --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
         --idle-seconds N     idle: the wait before the memory is read (default 10; the server shrinks its heap after a minute)
         --light-rate N       light: messages per second (default 2000)
         --quota N            flood: messages per second that the flooded topic may receive (default 20000)
         --in-flight N        single, cluster, flood: unanswered raw sends (default 1024)
         --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it
-        --cold-mb N          backlog: default 10240; --backlog-mb: default 16384; --topics: default 10000
+        --cold-mb N          backlog: default 10240; cold: 5000; --backlog-mb: default 16384; --topics: default 10000
         --plots DIR          where the PNG files are written (default: plots in --dir)
         --server-flags 'A B' additional JVM flags of the EscrowMQ servers, such as a profiler agent; --set 'K=V K=V': their settings
         --kafka-set 'K=V'    settings of Kafka's producer; --kafka-broker-set: of its broker; --kafka-partitions N: of every topic
@@ -128,6 +133,9 @@ public final class SpeedBenchmark {
       case "topics" -> new BacklogBenchmark(run).manyTopics();
       case "flood" -> new FloodBenchmark(run).compare();
       case "backlog" -> new BacklogBenchmark(run).backlog();
+      case "replicas" -> new ThroughputBenchmark(run).replicas();
+      case "empty" -> new FixedRateBenchmark(run).emptyStore();
+      case "cold" -> new FixedRateBenchmark(run).coldRead();
       default -> throw new IllegalStateException("unknown part " + part);
     }
   }

@@ -3,6 +3,7 @@ package io.escrowmq.benchmarks.speed;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,20 @@ record SpeedOptions(Map<String, String> values) {
 
   static final List<String> PARTS =
       List.of(
-          "idle", "light", "send", "tail", "curve", "single", "batches", "cluster", "topics",
-          "backlog", "flood");
+          "idle",
+          "light",
+          "send",
+          "tail",
+          "curve",
+          "single",
+          "batches",
+          "cluster",
+          "topics",
+          "backlog",
+          "flood",
+          "replicas",
+          "empty",
+          "cold");
 
   /** The largest body that fits into one of Kafka's record batches with room to spare. */
   private static final int MAX_BODY_BYTES = 1_000_000;
@@ -51,6 +64,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("turns", new NumberOption(1, 3)),
           Map.entry("size", new NumberOption(1, 1_024)),
           Map.entry("top-rate", new NumberOption(0, 0)),
+          Map.entry("rate", new NumberOption(1, 10_000)),
           Map.entry("light-rate", new NumberOption(1, 2_000)),
           Map.entry("quota", new NumberOption(1, 20_000)),
           Map.entry("in-flight", new NumberOption(1, 1_024)),
@@ -86,6 +100,13 @@ record SpeedOptions(Map<String, String> values) {
     return options;
   }
 
+  /** Returns these options with the defaults of one part. */
+  SpeedOptions withDefaults(Map<String, String> defaults) {
+    Map<String, String> merged = new HashMap<>(defaults);
+    merged.putAll(values);
+    return new SpeedOptions(merged);
+  }
+
   /** Returns the measurements that {@code --what} selects, in the order in which they run. */
   List<String> parts() {
     return BenchmarkSetup.chosen(values, "what", PARTS);
@@ -100,7 +121,7 @@ record SpeedOptions(Map<String, String> values) {
     return sides;
   }
 
-  /** Returns the body sizes of the part {@code send}. */
+  /** Returns the body sizes of the parts {@code send} and {@code replicas}. */
   List<Integer> sizes() {
     return numbers("sizes", "100,1024,8192", MAX_BODY_BYTES);
   }

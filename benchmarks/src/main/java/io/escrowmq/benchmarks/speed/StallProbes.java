@@ -1,16 +1,18 @@
 package io.escrowmq.benchmarks.speed;
 
 import java.io.IOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.HdrHistogram.Histogram;
 
 /**
  * Measures the machine's own delays during a latency measurement. One thread times small synced
@@ -24,17 +26,25 @@ final class StallProbes implements AutoCloseable {
 
   private final FileChannel file;
   private final ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_BYTES);
-  private final FutureTask<Histogram> disk;
-  private final FutureTask<Histogram> sleep;
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans();
+  private final FutureTask<List<Interval>> disk;
+  private final FutureTask<List<Interval>> sleep;
+  private final IntervalLog pauses = new IntervalLog();
   private volatile boolean stopped;
 
   /**
-   * The stalls in nanoseconds.
+   * The samples of the probes, in the order of time.
    *
-   * @param disk the time to overwrite and sync one block
-   * @param sleep the time by which a thread woke up late
+   * @param disk each overwrite and sync of one block
+   * @param sleep from the planned end of each sleep to its actual end
+   * @param pauses the garbage collections of this JVM
    */
-  record Stalls(Histogram disk, Histogram sleep) {}
+  record Stalls(List<Interval> disk, List<Interval> sleep, List<Interval> pauses) {
+    long writtenBytes() {
+      return (long) disk.size() * BLOCK_BYTES;
+    }
+  }
 
   /** Starts both threads. */
   StallProbes(Path directory) throws IOException {
@@ -47,41 +57,62 @@ final class StallProbes implements AutoCloseable {
     // Allocates the block, so that later syncs write no metadata.
     file.write(block, 0);
     file.force(true);
-    this.disk = start("disk-probe", this::timeSync);
-    this.sleep = start("sleep-probe", StallProbes::timeSleep);
+    this.disk = start("disk-probe", this::timeSyncs);
+    this.sleep = start("sleep-probe", this::timeSleeps);
   }
 
-  private FutureTask<Histogram> start(String name, Callable<Long> sample) {
-    FutureTask<Histogram> task =
-        new FutureTask<>(() -> {
-          Histogram stalls = new Histogram(3);
-          do {
-            stalls.recordValue(sample.call());
-          } while (!stopped);
-          return stalls;
-        });
+  private static FutureTask<List<Interval>> start(String name, Callable<List<Interval>> probe) {
+    FutureTask<List<Interval>> task = new FutureTask<>(probe);
     Thread.ofPlatform().daemon().name(name).start(task);
     return task;
   }
 
-  private long timeSync() throws IOException {
-    LockSupport.parkNanos(SYNC_INTERVAL_NANOS);
-    long startNanos = System.nanoTime();
-    file.write(block.clear(), 0);
-    file.force(false);
-    return System.nanoTime() - startNanos;
+  private List<Interval> timeSyncs() throws IOException {
+    IntervalLog syncs = new IntervalLog();
+    do {
+      LockSupport.parkNanos(SYNC_INTERVAL_NANOS);
+      long startNanos = System.nanoTime();
+      file.write(block.clear(), 0);
+      file.force(false);
+      syncs.add(startNanos, System.nanoTime());
+    } while (!stopped);
+    return syncs.finish();
   }
 
-  private static long timeSleep() {
-    long dueNanos = System.nanoTime() + SLEEP_NANOS;
-    LockSupport.parkNanos(SLEEP_NANOS);
-    return Math.max(0, System.nanoTime() - dueNanos);
+  /**
+   * Times consecutive sleeps. If this JVM collected garbage during a sleep, the collectors' time
+   * counts as a pause; the rest of the delay is the machine's.
+   */
+  private List<Interval> timeSleeps() {
+    IntervalLog delays = new IntervalLog();
+    long collectedNanos = collectionNanos();
+    long wokeNanos = System.nanoTime();
+    do {
+      long sleptNanos = wokeNanos;
+      LockSupport.parkNanos(SLEEP_NANOS);
+      long pauseNanos = collectionNanos() - collectedNanos;
+      wokeNanos = System.nanoTime();
+      delays.add(Math.min(sleptNanos + SLEEP_NANOS, wokeNanos), wokeNanos);
+      if (pauseNanos > 0) {
+        pauses.add(Math.max(sleptNanos, wokeNanos - pauseNanos), wokeNanos);
+        collectedNanos += pauseNanos;
+      }
+    } while (!stopped);
+    return delays.finish();
+  }
+
+  private long collectionNanos() {
+    long millis = 0;
+    for (GarbageCollectorMXBean collector : collectors) {
+      millis += collector.getCollectionTime();
+    }
+    return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /** Stops both threads and returns their measurements. */
   Stalls stop() throws ExecutionException, InterruptedException {
     stopped = true;
-    return new Stalls(disk.get(), sleep.get());
+    return new Stalls(disk.get(), sleep.get(), pauses.finish());
   }
 
   @Override

@@ -4,7 +4,6 @@ import java.io.OutputStream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 
@@ -16,11 +15,11 @@ public final class KafkaBroker {
 
   private KafkaBroker() {}
 
-  /** The only argument is the path of the settings file. */
+  /** The arguments are the path of the settings file and the cluster id. */
   @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
   public static void main(String[] arguments) {
     try {
-      String[] format = {"format", "--cluster-id=" + Uuid.randomUuid(), "--config", arguments[0]};
+      String[] format = {"format", "--cluster-id=" + arguments[1], "--config", arguments[0]};
       if (StorageTool.execute(format, System.out) == 0) {
         KafkaConfig settings = KafkaConfig.fromProps(Utils.loadProps(arguments[0]));
         new KafkaRaftServer(settings, Time.SYSTEM).startup();

@@ -26,7 +26,7 @@ final class KafkaContender implements Contender {
 
   private final Conditions conditions;
   private final List<String> tuning = new ArrayList<>(KafkaSettings.BROKER);
-  private final KafkaProcess broker;
+  private final KafkaCluster broker;
   private final KafkaProducer<String, byte[]> backlogSender;
   private final KafkaProducer<String, byte[]> pacedSender;
 
@@ -36,7 +36,7 @@ final class KafkaContender implements Contender {
       tuning.add(KafkaSettings.SYNCED);
     }
     tuning.addAll(conditions.words("kafka-broker-set"));
-    this.broker = new KafkaProcess(conditions.folder(), conditions.flags(), tuning);
+    this.broker = new KafkaCluster(1, conditions.folder(), conditions.flags(), tuning);
     this.backlogSender = producer(KafkaSettings.BACKLOG_SENDER);
     this.pacedSender = producer(KafkaSettings.PACED_SENDER);
   }
@@ -68,7 +68,7 @@ final class KafkaContender implements Contender {
 
   @Override
   public ProcessHandle server() {
-    return broker.handle();
+    return broker.handles().getFirst();
   }
 
   @Override

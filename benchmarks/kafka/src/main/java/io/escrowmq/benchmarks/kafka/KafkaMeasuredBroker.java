@@ -25,30 +25,46 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.jspecify.annotations.Nullable;
 
-/** The Kafka side of {@code ./mq bench speed}: one broker with Kafka's producer and consumer. */
+/**
+ * The Kafka side of {@code ./mq bench speed}: one or three brokers with Kafka's producer and
+ * consumer.
+ */
 public final class KafkaMeasuredBroker implements MeasuredBroker {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
 
   private final Map<String, List<String>> options;
   private final List<String> flags;
   private final List<String> tuning;
-  private final KafkaProcess broker;
+  private final KafkaCluster broker;
 
   /** The service provider through which the benchmark finds this module. */
   public static final class Starter implements Provider {
     @Override
     public MeasuredBroker start(Path folder, List<String> flags, Map<String, List<String>> options)
         throws IOException, InterruptedException {
-      return new KafkaMeasuredBroker(folder, flags, options);
+      return new KafkaMeasuredBroker(1, KafkaSpeedSettings.BROKER, folder, flags, options);
+    }
+
+    @Override
+    public MeasuredBroker startReplicated(
+        Path folder, List<String> flags, Map<String, List<String>> options)
+        throws IOException, InterruptedException {
+      return new KafkaMeasuredBroker(
+          3, KafkaSpeedSettings.REPLICATED_BROKER, folder, flags, options);
     }
   }
 
-  private KafkaMeasuredBroker(Path folder, List<String> flags, Map<String, List<String>> options)
+  private KafkaMeasuredBroker(
+      int nodes,
+      List<String> settings,
+      Path folder,
+      List<String> flags,
+      Map<String, List<String>> options)
       throws IOException, InterruptedException {
     this.options = options;
     this.flags = KafkaSpeedSettings.jvmFlags(flags);
-    this.tuning = withOverrides(KafkaSpeedSettings.BROKER, "kafka-broker-set");
-    this.broker = new KafkaProcess(folder, this.flags, tuning);
+    this.tuning = withOverrides(settings, "kafka-broker-set");
+    this.broker = new KafkaCluster(nodes, folder, this.flags, tuning);
   }
 
   private List<String> withOverrides(List<String> settings, String option) {
@@ -94,7 +110,7 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
 
   @Override
   public List<ProcessHandle> processes() {
-    return List.of(broker.handle());
+    return broker.handles();
   }
 
   @Override
@@ -171,7 +187,7 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
             broker.client(KafkaSpeedSettings.CONSUMER),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer())) {
-      consumer.assign(KafkaProcess.partitions(topic.name(), partitions(topic)));
+      consumer.assign(KafkaCluster.partitions(topic.name(), partitions(topic)));
       while (!closed.getAsBoolean()) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
         long bodyBytes = 0;

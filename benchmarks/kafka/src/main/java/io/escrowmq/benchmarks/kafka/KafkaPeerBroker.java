@@ -29,7 +29,7 @@ public final class KafkaPeerBroker implements PeerBroker {
       List.of("acks=all", "linger.ms=100", "batch.size=16384");
 
   private final List<String> producerSettings;
-  private final KafkaProcess broker;
+  private final KafkaCluster broker;
   private final KafkaProducer<byte[], byte[]> producer;
 
   /** The service provider through which the benchmark finds this module. */
@@ -45,7 +45,7 @@ public final class KafkaPeerBroker implements PeerBroker {
       throws IOException, InterruptedException {
     this.producerSettings = Stream.concat(PRODUCER.stream(), overrides.stream()).toList();
     this.broker =
-        new KafkaProcess(folder, KafkaSpeedSettings.jvmFlags(flags), KafkaSettings.BROKER);
+        new KafkaCluster(1, folder, KafkaSpeedSettings.jvmFlags(flags), KafkaSettings.BROKER);
     this.producer =
         new KafkaProducer<>(
             broker.client(producerSettings), new ByteArraySerializer(), new ByteArraySerializer());
@@ -59,7 +59,7 @@ public final class KafkaPeerBroker implements PeerBroker {
 
   @Override
   public ProcessHandle process() {
-    return broker.handle();
+    return broker.handles().getFirst();
   }
 
   @Override

@@ -10,11 +10,10 @@ import java.util.Map;
  * benchmarks/methodology.md} gives the reasons.
  */
 final class KafkaSettings {
-  /** The settings that a single-node cluster requires. */
-  static final List<String> ALONE =
+  /** The settings of every node. Internal topics have one replica, so that one node suffices. */
+  static final List<String> NODE =
       List.of(
           "process.roles=broker,controller",
-          "node.id=1",
           "controller.listener.names=CONTROLLER",
           "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
           "offsets.topic.replication.factor=1",

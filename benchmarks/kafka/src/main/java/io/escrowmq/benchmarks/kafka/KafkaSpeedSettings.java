@@ -23,6 +23,15 @@ final class KafkaSpeedSettings {
           "log.segment.delete.delay.ms=0",
           "log.initial.task.delay.ms=0");
 
+  static final List<String> REPLICATED_BROKER =
+      Stream.concat(
+              BROKER.stream(),
+              Stream.of(
+                  "min.insync.replicas=2",
+                  "replica.socket.receive.buffer.bytes=-1",
+                  "replica.fetch.max.bytes=" + (8 << 20)))
+          .toList();
+
   static final Map<String, String> SYNCED_TOPIC = Map.of("flush.messages", "1");
 
   static final List<String> CONSUMER =

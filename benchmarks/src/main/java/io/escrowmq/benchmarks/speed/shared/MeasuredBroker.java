@@ -20,6 +20,10 @@ public interface MeasuredBroker extends AutoCloseable {
      */
     MeasuredBroker start(Path folder, List<String> flags, Map<String, List<String>> options)
         throws Exception;
+
+    /** Like {@link #start}, for three servers that each store every message. */
+    MeasuredBroker startReplicated(
+        Path folder, List<String> flags, Map<String, List<String>> options) throws Exception;
   }
 
   /** Receives the progress of a consumer, on any thread. */

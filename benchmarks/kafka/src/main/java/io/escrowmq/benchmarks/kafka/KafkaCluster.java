@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,92 +24,119 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * One Kafka process that is both broker and controller, on the loopback address, with an admin
- * client. Not thread-safe.
+ * Kafka processes that are each both broker and controller, on the loopback address, with an admin
+ * client. Every broker has a replica of every topic. Not thread-safe.
  */
-final class KafkaProcess implements AutoCloseable {
+final class KafkaCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   private final Path folder;
   private final String address;
-  private final Process broker;
+  private final List<Process> brokers = new ArrayList<>();
   private final Admin admin;
 
   /**
-   * Starts the broker and waits until it accepts clients.
+   * Starts the brokers and waits until they accept clients.
    *
    * @param flags the JVM flags
    * @param tuning the broker settings as {@code key=value}
    */
-  KafkaProcess(Path folder, List<String> flags, List<String> tuning)
+  KafkaCluster(int nodes, Path folder, List<String> flags, List<String> tuning)
       throws IOException, InterruptedException {
     this.folder = folder;
-    String controller;
-    try (ServerSocket one = free();
-        ServerSocket other = free()) {
-      this.address = HOST + ":" + one.getLocalPort();
-      controller = HOST + ":" + other.getLocalPort();
+    List<String> addresses = freeAddresses(2 * nodes);
+    List<String> controllers = addresses.subList(nodes, 2 * nodes);
+    this.address = String.join(",", addresses.subList(0, nodes));
+    Uuid clusterId = Uuid.randomUuid();
+    try {
+      for (int node = 0; node < nodes; node++) {
+        Path settings = writeSettings(node, addresses.get(node), controllers, tuning);
+        brokers.add(launch(node, flags, settings, clusterId));
+      }
+      for (int node = 0; node < nodes; node++) {
+        awaitStarted(node);
+      }
+      this.admin = Admin.create(client(List.of()));
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      kill();
+      throw e;
     }
-    this.broker = start(flags, writeSettings(controller, tuning));
-    this.admin = Admin.create(client(List.of()));
   }
 
-  private static ServerSocket free() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  private static List<String> freeAddresses(int count) throws IOException {
+    Set<String> addresses = new HashSet<>();
+    while (addresses.size() < count) {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        addresses.add(HOST + ":" + socket.getLocalPort());
+      }
+    }
+    return List.copyOf(addresses);
   }
 
-  private Path writeSettings(String controller, List<String> tuning) throws IOException {
+  private Path writeSettings(
+      int node, String listener, List<String> controllers, List<String> tuning) throws IOException {
+    List<String> voters =
+        IntStream.range(0, controllers.size()).mapToObj(i -> i + "@" + controllers.get(i)).toList();
     List<String> places =
         List.of(
-            "listeners=PLAINTEXT://" + address + ",CONTROLLER://" + controller,
-            "controller.quorum.voters=1@" + controller,
-            "log.dirs=" + directory());
+            "node.id=" + node,
+            "listeners=PLAINTEXT://" + listener + ",CONTROLLER://" + controllers.get(node),
+            "controller.quorum.voters=" + String.join(",", voters),
+            "log.dirs=" + directory().resolve("node-" + node));
     Properties settings = new Properties();
-    settings.putAll(KafkaSettings.map(List.of(KafkaSettings.ALONE, places, tuning)));
-    Path file = folder.resolve("server.properties");
+    settings.putAll(KafkaSettings.map(List.of(KafkaSettings.NODE, places, tuning)));
+    Path file = folder.resolve("server-" + node + ".properties");
     try (OutputStream out = Files.newOutputStream(file)) {
       settings.store(out, null);
     }
     return file;
   }
 
-  private Process start(List<String> flags, Path settings)
-      throws IOException, InterruptedException {
+  private Process launch(int node, List<String> flags, Path settings, Uuid clusterId)
+      throws IOException {
     List<String> command = new ArrayList<>(List.of(Conditions.java()));
     command.addAll(flags);
     command.addAll(List.of("-cp", Conditions.classPath(KafkaBroker.class, "")));
-    command.addAll(List.of(KafkaBroker.class.getName(), settings.toString()));
-    Path log = folder.resolve("server.log");
-    Process process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.readString(log, ISO_8859_1).contains(KafkaBroker.STARTED)) {
-      if (process.waitFor(Duration.ofMillis(100)) || System.nanoTime() - deadline > 0) {
-        process.destroyForcibly();
-        throw new IOException("the Kafka broker did not start; see " + log);
-      }
-    }
-    return process;
+    command.addAll(List.of(KafkaBroker.class.getName(), settings.toString(), clusterId.toString()));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(log(node).toFile())
+        .start();
   }
 
+  private void awaitStarted(int node) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (!Files.readString(log(node), ISO_8859_1).contains(KafkaBroker.STARTED)) {
+      if (brokers.get(node).waitFor(Duration.ofMillis(100)) || System.nanoTime() - deadline > 0) {
+        throw new IOException("the Kafka broker did not start; see " + log(node));
+      }
+    }
+  }
+
+  private Path log(int node) {
+    return folder.resolve("server-" + node + ".log");
+  }
+
+  /** Returns the value of {@code bootstrap.servers}. */
   String address() {
     return address;
   }
 
-  /** Returns the broker's log directory. */
+  /** Returns the parent of the brokers' log directories. */
   Path directory() {
     return folder.resolve("server");
   }
 
-  ProcessHandle handle() {
-    return broker.toHandle();
+  List<ProcessHandle> handles() {
+    return brokers.stream().map(Process::toHandle).toList();
   }
 
-  /** Returns the configuration of a client of this broker. */
+  /** Returns the configuration of a client of this cluster. */
   Map<String, Object> client(List<String> settings) {
     return KafkaSettings.map(List.of(List.of("bootstrap.servers=" + address), settings));
   }
@@ -115,11 +144,11 @@ final class KafkaProcess implements AutoCloseable {
   /** Creates a topic and waits until the broker serves all its partitions. */
   void createTopic(String topic, int partitions, Map<String, String> settings)
       throws ExecutionException, InterruptedException {
-    NewTopic request = new NewTopic(topic, partitions, (short) 1).configs(settings);
+    NewTopic request = new NewTopic(topic, partitions, (short) brokers.size()).configs(settings);
     admin.createTopics(List.of(request)).all().get();
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!hasLeaders(topic, partitions)) {
-      if (broker.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
+      if (brokers.getFirst().waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
         throw new IllegalStateException("the Kafka broker does not serve the topic " + topic);
       }
     }
@@ -165,7 +194,12 @@ final class KafkaProcess implements AutoCloseable {
     try {
       admin.close(Duration.ZERO);
     } finally {
-      broker.destroyForcibly().onExit().join();
+      kill();
     }
+  }
+
+  private void kill() {
+    brokers.forEach(Process::destroyForcibly);
+    brokers.forEach(broker -> broker.onExit().join());
   }
 }
