@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Reads Linux's counters of server processes, and of the block device that holds a directory; see
@@ -35,7 +34,7 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
   ResourceUsage now() throws IOException {
     long compilerNanos = 0;
     for (ProcessHandle server : servers) {
-      compilerNanos += compilerNanos(server);
+      compilerNanos += BenchmarkProcesses.compilerNanos(server);
     }
     return new ResourceUsage(
         serverNanos(),
@@ -62,23 +61,6 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
 
   private long serverNanos() {
     return servers.stream().mapToLong(BenchmarkProcesses::cpuNanos).sum();
-  }
-
-  private static long compilerNanos(ProcessHandle process) throws IOException {
-    try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid(), "task"))) {
-      return threads.mapToLong(UsageMeter::nanosIfCompiler).sum();
-    }
-  }
-
-  private static long nanosIfCompiler(Path thread) {
-    try {
-      return Files.readString(thread.resolve("comm")).contains(" CompilerThre")
-          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
-          : 0;
-    } catch (IOException ended) {
-      // The thread has ended since the directory was listed.
-      return 0;
-    }
   }
 
   private long deviceBytes(int field) throws IOException {
