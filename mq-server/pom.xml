@@ -370,7 +370,9 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables combine.self="override" />
+              <systemPropertyVariables combine.self="override">
+                <jazzer.hooks>${test.fuzz-hooks}</jazzer.hooks>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>
