@@ -388,3 +388,20 @@ tests:
             exp_annotations:
               summary: Outbox bank has rejected rows
               runbook: docs/operating/alerts.md#escrowmqoutboxrejected
+  - name: only a frequent cause of slow sends on a server with traffic
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_broker_acknowledge_seconds_count{job="escrowmq",instance="a"}', values: '0+1000x30'}
+      - {series: 'escrowmq_broker_slow_sends_total{job="escrowmq",instance="a",cause="disk"}', values: '0+100x30'}
+      - {series: 'escrowmq_broker_slow_sends_total{job="escrowmq",instance="a",cause="gc"}', values: '0+10x30'}
+      - {series: 'escrowmq_broker_acknowledge_seconds_count{job="escrowmq",instance="b"}', values: '0+2x30'}
+      - {series: 'escrowmq_broker_slow_sends_total{job="escrowmq",instance="b",cause="disk"}', values: '0+1x30'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: EscrowMQSlowSends, exp_alerts: []}
+      - eval_time: 25m
+        alertname: EscrowMQSlowSends
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, instance: a, cause: disk}
+            exp_annotations:
+              summary: Over 5 % of the sends to a take more than 20 ms, with the cause disk
+              runbook: docs/operating/alerts.md#escrowmqslowsends

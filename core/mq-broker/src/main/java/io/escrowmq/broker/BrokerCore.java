@@ -86,7 +86,7 @@ record BrokerCore(
     TransactionRules rules = settings.transactions();
     StoredAuthority authority =
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit, time);
-    BrokerCounters counters = new BrokerCounters(time);
+    BrokerCounters counters = new BrokerCounters(time, storage.maintenance().stalls());
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = loadTopics(storage, writes, settings, table, audit);
     var producers = producers(settings, storage, time, idGenerator, authority, topicManager);

@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +87,7 @@ final class FlowTest {
   @Test
   void everyWindowForgetsInItsTime() {
     ManualTimeSource time = new ManualTimeSource();
-    TrafficMeters meters = new TrafficMeters(time);
+    TrafficMeters meters = new TrafficMeters(time, Optional.empty());
     meters.sent("t", 60, 600);
     pass(time, meters, Duration.ofSeconds(50));
     assertThat(volume(meters).minute().messages()).isEqualTo(60);
@@ -105,7 +106,7 @@ final class FlowTest {
   @Test
   void aSteadyStreamHasOneRateInEveryWindow() {
     ManualTimeSource time = new ManualTimeSource();
-    TrafficMeters meters = new TrafficMeters(time);
+    TrafficMeters meters = new TrafficMeters(time, Optional.empty());
     for (int i = 0; i < 30 * 360; i++) {
       meters.sent("t", 50, 500);
       pass(time, meters, Duration.ofSeconds(10));
@@ -119,7 +120,7 @@ final class FlowTest {
 
   @Test
   void streamsBeyondTheLimitAreNotCounted() {
-    TrafficMeters meters = new TrafficMeters(new ManualTimeSource());
+    TrafficMeters meters = new TrafficMeters(new ManualTimeSource(), Optional.empty());
     for (int i = 0; i <= TrafficMeters.MAX_METERS; i++) {
       meters.sent("t" + i, 1, 1);
     }

@@ -11,12 +11,14 @@ import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.stalls.StallCause;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -75,6 +77,7 @@ final class NodeMetrics implements MultiCollector {
             .toList();
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
     GaugeCollector gauges = new GaugeCollector();
+    labelSlowSends(values, gauges);
     values.forEach(gauges::max);
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
@@ -117,6 +120,17 @@ final class NodeMetrics implements MultiCollector {
     } catch (BrokerException e) {
       log.debug("per-group metrics are omitted from this scrape", e);
       return new GaugeCollector();
+    }
+  }
+
+  /** Replaces the statistic of each cause of slow sends with a series of one metric. */
+  private static void labelSlowSends(Map<String, Long> values, GaugeCollector gauges) {
+    for (StallCause cause : StallCause.values()) {
+      String label = cause.name().toLowerCase(Locale.ROOT);
+      Long count = values.remove("escrowmq_broker_slow_sends_" + label + "_total");
+      if (count != null) {
+        gauges.add("escrowmq_broker_slow_sends_total", Labels.of("cause", label), count);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage;
 
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,6 +49,14 @@ public interface Maintenance {
 
   /** Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap. */
   StorageHealth health();
+
+  /**
+   * Returns the log in which the engine records its slow operations, for the metric of slow sends.
+   * The broker calls this method once, and adds the JVM's pauses to the log.
+   */
+  default Optional<StallLog> stalls() {
+    return Optional.empty();
+  }
 
   /**
    * The result of a verification.

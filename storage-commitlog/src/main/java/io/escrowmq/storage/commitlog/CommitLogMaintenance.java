@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogScanner;
 import io.escrowmq.storage.commitlog.log.LogSegment;
@@ -123,6 +124,11 @@ record CommitLogMaintenance(
       statistics.put("disk-bytes", disk.totalBytes());
     }
     return statistics;
+  }
+
+  @Override
+  public Optional<StallLog> stalls() {
+    return Optional.of(files.stalls());
   }
 
   @Override

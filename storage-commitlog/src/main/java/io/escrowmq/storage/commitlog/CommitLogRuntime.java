@@ -71,7 +71,8 @@ final class CommitLogRuntime implements AutoCloseable {
       files = RecoveredLog.open(settings, context, kind, signal, opened);
       CommitLogOptions options = files.options();
       frameRingBuffer = new FrameRingBuffer<>(options.ringBytes(), SubmittedBatch.PADDING);
-      LogDevice device = new LogDevice(files.mark(), files.end().end(), signal::raise);
+      LogDevice device =
+          new LogDevice(files.mark(), files.end().end(), files.stalls(), signal::raise);
       records = recordReader(device, context.time());
       LogOutput output =
           opened.add(

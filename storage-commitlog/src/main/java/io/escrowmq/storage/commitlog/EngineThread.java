@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Signal;
 import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
@@ -105,7 +106,10 @@ final class EngineThread implements AutoCloseable {
     CompletableFuture<T> done = new CompletableFuture<>();
     post(() -> {
       try {
-        done.complete(action.get());
+        long start = files.stalls().start();
+        T result = action.get();
+        files.stalls().end(StallCause.CHECKPOINT, start);
+        done.complete(result);
       } catch (RuntimeException e) {
         done.completeExceptionally(e);
       } catch (Error e) {
@@ -195,11 +199,7 @@ final class EngineThread implements AutoCloseable {
         worked |= runTasks();
         checkpointIfDue();
         if (!worked) {
-          signal.await(this::hasWork, sequencer.idleNanos());
-          if (!hasWork()) {
-            sequencer.onIdle();
-          }
-          admission.retry();
+          awaitWork();
         }
       }
       checkpointNow(true);
@@ -207,6 +207,21 @@ final class EngineThread implements AutoCloseable {
       device.fail(e);
       failAll();
     }
+  }
+
+  private void awaitWork() {
+    if (admission.isWaitingForSpace()) {
+      long start = files.stalls().start();
+      // A segment that became ready since the sequencer's attempt has raised no waiting signal.
+      signal.await(() -> hasWork() || files.preallocator().isReady(), sequencer.idleNanos());
+      files.stalls().end(StallCause.ALLOCATION, start);
+    } else {
+      signal.await(this::hasWork, sequencer.idleNanos());
+    }
+    if (!hasWork()) {
+      sequencer.onIdle();
+    }
+    admission.retry();
   }
 
   private boolean isFinished() {
@@ -263,9 +278,11 @@ final class EngineThread implements AutoCloseable {
     }
     boolean room = views.store().hasRoomForFlush();
     admission.setCheckpointsKeepUp(room || !overdue);
+    long start = files.stalls().start();
     if (room && views.isReadyForCheckpoint()) {
       checkpointNow(false);
     }
+    files.stalls().end(StallCause.CHECKPOINT, start);
   }
 
   /** Returns whether the checkpoint interval has elapsed and the store has changed. */

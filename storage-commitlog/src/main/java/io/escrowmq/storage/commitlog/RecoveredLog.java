@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.engine.Signal;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.DurableMark;
 import io.escrowmq.storage.commitlog.log.LogKind;
@@ -27,6 +28,7 @@ record RecoveredLog(
     LogViews views,
     MutationRules rules,
     DurableMark mark,
+    StallLog stalls,
     LogRecovery.RecoveryResult end) {
 
   // Names in the store's directory: the segment directory, the views directory, and the file with
@@ -73,6 +75,7 @@ record RecoveredLog(
         closeableStack.add(recovered.logViews()),
         recovered.rules(),
         mark,
+        new StallLog(context.time()::nanos),
         kind.log() == LogKind.REPLICATED ? recovered.end().endBefore(segments) : recovered.end());
   }
 }

@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,8 @@ record RocksDbMaintenance(
     RocksDbBatchSubmitter submitter,
     RocksDbAdmissionControl admission,
     RocksDbDiskPressure pressure,
-    BucketRetention retention)
+    BucketRetention retention,
+    StallLog stallLog)
     implements Maintenance {
 
   @Override
@@ -100,6 +102,11 @@ record RocksDbMaintenance(
       statistics.put("disk-bytes", disk.totalBytes());
     }
     return statistics;
+  }
+
+  @Override
+  public Optional<StallLog> stalls() {
+    return Optional.of(stallLog);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.engine.AppendListeners;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,8 +52,10 @@ final class RocksDbRuntime implements AutoCloseable {
         opened.add(SyncedSequenceMark.open(settings.directory().resolve(MARK)));
     mark.check(database.sequence());
     admission = new RocksDbAdmissionControl(pressure);
+    StallLog stalls = new StallLog(context.time()::nanos);
     SyncTrackingSink sink =
-        new SyncTrackingSink(sinkDecorator.apply(database), database, mark, admission::fail);
+        new SyncTrackingSink(
+            sinkDecorator.apply(database), database, mark, stalls, admission::fail);
     RocksDbClock clock = new RocksDbClock(context.time());
     MutationApplier mutationApplier = new MutationApplier(database, sink, clock, options);
     AppendListeners listeners = new AppendListeners();
@@ -69,7 +72,8 @@ final class RocksDbRuntime implements AutoCloseable {
             pressure,
             new BucketRetention.Limits(settings.retention(), settings.decisionRetention()));
     RocksDbMaintenance maintenance =
-        new RocksDbMaintenance(database, committer, submitter, admission, pressure, retention);
+        new RocksDbMaintenance(
+            database, committer, submitter, admission, pressure, retention, stalls);
     parts =
         new AssembledStorage.Parts(
             log,

@@ -2,6 +2,8 @@ package io.escrowmq.storage.rocksdb;
 
 import io.escrowmq.rocksdb.files.BatchBuffer;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
@@ -14,6 +16,7 @@ final class SyncTrackingSink implements GroupSink {
   private final GroupSink sink;
   private final RocksDbDatabase database;
   private final SyncedSequenceMark mark;
+  private final StallLog stalls;
   private final Consumer<StorageException> onFailure;
   private volatile boolean isSyncDue;
   private long backgroundErrors;
@@ -22,16 +25,20 @@ final class SyncTrackingSink implements GroupSink {
       GroupSink sink,
       RocksDbDatabase database,
       SyncedSequenceMark mark,
+      StallLog stalls,
       Consumer<StorageException> onFailure) {
     this.sink = sink;
     this.database = database;
     this.mark = mark;
+    this.stalls = stalls;
     this.onFailure = onFailure;
   }
 
   @Override
   public void write(byte[] serialized, boolean sync) throws RocksDBException {
+    long start = stalls.start();
     sink.write(serialized, sync);
+    stalls.end(StallCause.DISK, start);
     if (sync) {
       mark.advance(database.sequence());
     } else {

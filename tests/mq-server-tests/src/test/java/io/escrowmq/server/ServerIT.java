@@ -88,6 +88,7 @@ final class ServerIT {
     String metrics = server.get("/actuator/prometheus").body();
     assertThat(metrics)
         .contains("# TYPE escrowmq_broker_acknowledge_seconds histogram")
+        .contains("escrowmq_broker_slow_sends_total{cause=\"disk\"}")
         .contains("# HELP escrowmq_broker_topics Topics, those of the system included.");
     assertThat(
             metrics

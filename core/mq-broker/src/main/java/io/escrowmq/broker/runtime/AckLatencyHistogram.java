@@ -1,7 +1,10 @@
 package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
@@ -11,10 +14,12 @@ import java.util.stream.LongStream;
  */
 public final class AckLatencyHistogram extends DurationHistogram {
   private final TimeSource time;
+  private final SlowSendCounter slowSends;
 
-  AckLatencyHistogram(TimeSource time) {
+  AckLatencyHistogram(TimeSource time, Optional<StallLog> engineStalls) {
     super("acknowledge-us", upperBoundsUs());
     this.time = time;
+    this.slowSends = new SlowSendCounter(time, engineStalls);
   }
 
   /**
@@ -31,7 +36,9 @@ public final class AckLatencyHistogram extends DurationHistogram {
 
   /** Returns the arrival time of a message, to be passed to {@link #acknowledged}. */
   public long arrived() {
-    return time.nanos();
+    long now = time.nanos();
+    slowSends.arrived(now);
+    return now;
   }
 
   /** Records that the message has been stored. */
@@ -41,6 +48,14 @@ public final class AckLatencyHistogram extends DurationHistogram {
 
   /** Records that several messages with one arrival time have been stored. */
   public void acknowledged(long arrived, int messages) {
-    add(TimeUnit.NANOSECONDS.toMicros(time.nanos() - arrived), messages);
+    long now = time.nanos();
+    add(TimeUnit.NANOSECONDS.toMicros(now - arrived), messages);
+    slowSends.acknowledged(arrived, now, messages);
+  }
+
+  @Override
+  public void addTo(Map<String, Long> statistics) {
+    super.addTo(statistics);
+    slowSends.addTo(statistics);
   }
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The broker's counters. Thread-safe. */
@@ -33,8 +35,8 @@ public final class BrokerCounters {
   public final DurationHistogram decisionTimes =
       new DurationHistogram("transaction-decision-ms", DECISION_BOUNDS_MS);
 
-  public BrokerCounters(TimeSource time) {
-    this.flow = new TrafficMeters(time);
+  public BrokerCounters(TimeSource time, Optional<StallLog> engineStalls) {
+    this.flow = new TrafficMeters(time, engineStalls);
   }
 
   /** Records that messages for a topic were accepted and stored or held. */

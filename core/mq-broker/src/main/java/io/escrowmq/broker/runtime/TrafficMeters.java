@@ -3,6 +3,7 @@ package io.escrowmq.broker.runtime;
 import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.HeapScaling;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -27,11 +28,11 @@ public final class TrafficMeters implements Flow {
   private final Map<Meter, TrafficMeter> meters = new ConcurrentHashMap<>();
   private long tick;
 
-  public TrafficMeters(TimeSource time) {
+  public TrafficMeters(TimeSource time, Optional<StallLog> engineStalls) {
     this.time = time;
     this.allSent = new TrafficMeter(time.nanos());
     this.allPulled = new TrafficMeter(time.nanos());
-    this.acknowledged = new AckLatencyHistogram(time);
+    this.acknowledged = new AckLatencyHistogram(time, engineStalls);
   }
 
   public AckLatencyHistogram acknowledged() {

@@ -1,6 +1,8 @@
 package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -21,6 +23,7 @@ public final class LogDevice {
   private static final Logger LOG = LoggerFactory.getLogger(LogDevice.class);
 
   private final DurableMark mark;
+  private final StallLog stalls;
   private final Runnable onFailure;
   private final ConcurrentSkipListMap<Long, LogSegment> unsynced = new ConcurrentSkipListMap<>();
   private final ReentrantLock forcing = new ReentrantLock();
@@ -33,8 +36,9 @@ public final class LogDevice {
    * Creates a device whose log is durable up to the given end. After each failure, {@code
    * onFailure} runs on the thread that encountered the failure.
    */
-  public LogDevice(DurableMark mark, long end, Runnable onFailure) {
+  public LogDevice(DurableMark mark, long end, StallLog stalls, Runnable onFailure) {
     this.mark = mark;
+    this.stalls = stalls;
     this.onFailure = onFailure;
     this.written = end;
     this.durable = end;
@@ -48,6 +52,11 @@ public final class LogDevice {
   /** Returns the position up to which the log is synced. */
   public long durable() {
     return durable;
+  }
+
+  /** Returns the store's log of slow operations. */
+  public StallLog stalls() {
+    return stalls;
   }
 
   public long syncs() {
@@ -98,7 +107,9 @@ public final class LogDevice {
    * frames.
    */
   void write(LogSegment segment, ByteBuffer source, long position, long end) throws IOException {
+    long start = stalls.start();
     segment.append(source, position);
+    stalls.end(StallCause.DISK, start);
     unsynced.putIfAbsent(segment.base(), segment);
     written = end;
   }
@@ -114,12 +125,14 @@ public final class LogDevice {
       if (upTo == durable) {
         return;
       }
+      long start = stalls.start();
       for (LogSegment segment : unsynced.values()) {
         segment.force();
         if (segment.end() <= upTo) {
           unsynced.remove(segment.base());
         }
       }
+      stalls.end(StallCause.DISK, start);
       durable = upTo;
       syncs.incrementAndGet();
       mark.write(upTo);

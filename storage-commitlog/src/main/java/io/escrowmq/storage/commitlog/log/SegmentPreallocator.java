@@ -151,6 +151,11 @@ public final class SegmentPreallocator implements AutoCloseable {
         && fits.test(taken.end() - taken.base());
   }
 
+  /** Returns whether a prepared segment waits to be taken. */
+  public synchronized boolean isReady() {
+    return ready != null;
+  }
+
   /** Returns the failure of the last attempt to prepare the next segment, if any. */
   public synchronized Optional<StorageException> failure() {
     return Optional.ofNullable(failure);

@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
@@ -49,7 +50,7 @@ class ReplicaLogTest {
     DurableMark mark = new DurableMark(disk, directory.resolve("mark"), segments::storeId);
     opened.addAll(List.of(segments, mark, supply));
     segments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
-    device = new LogDevice(mark, 0, () -> {});
+    device = new LogDevice(mark, 0, new StallLog(() -> 0), () -> {});
     log = new ReplicaLog(segments, supply, device, OWN_SEGMENT_BYTES, MAX_UNSYNCED_BYTES);
   }
 
