@@ -15,12 +15,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Updates a cluster of a release without record batches, one member at a time and under load. Build
- * that release, and name its server with {@code -Descrowmq.earlier.jar=RELEASE/mq-server.jar}.
+ * Updates a cluster of a release, one member at a time and under load. Build the releases, and name
+ * their {@code mq-server.jar}: the latest with {@code -Descrowmq.latest.jar}, and one without
+ * record batches with {@code -Descrowmq.earlier.jar}.
  */
 final class MixedVersionsIT {
 
   private static final String EARLIER_JAR = "escrowmq.earlier.jar";
+  private static final String LATEST_JAR = "escrowmq.latest.jar";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final long PAUSE_MS = 200;
   private static final int MESSAGES_PER_STEP = 200;
@@ -33,8 +35,38 @@ final class MixedVersionsIT {
   @Test
   @Tag("campaign")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void anUpdateFromTheLatestReleaseLosesNothing() throws Exception {
+    try (ReplicatedServers servers =
+        ReplicatedServers.startRelease(releaseJar(LATEST_JAR), directory)) {
+      servers.awaitWell();
+      servers.createTopics();
+      try (MixedLoad singles = new MixedLoad(servers.nameServers(), ledger, 1, PAUSE_MS);
+          BurstLoad bursts = new BurstLoad(servers.nameServers(), ledger, PAUSE_MS);
+          VisibleLog live = new VisibleLog(servers.nameServers(), "live")) {
+        singles.start();
+        bursts.start();
+        awaitProgress(bursts);
+        updateAllButOne(servers, bursts);
+        servers.awaitEachAtItsMember();
+        awaitProgress(bursts);
+
+        servers.server(2).kill();
+        servers.server(2).restart(ServerProcess.jar());
+        servers.awaitWell();
+        awaitProgress(bursts);
+
+        singles.stopSending();
+        recount(servers, bursts, live);
+      }
+    }
+    assertThat(verdict.violations()).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void recordBatchesBeginAfterTheLastUpdateAndNothingIsLost() throws Exception {
-    Path earlier = earlierJar();
+    Path earlier = releaseJar(EARLIER_JAR);
     try (ReplicatedServers servers = ReplicatedServers.startRelease(earlier, directory)) {
       servers.awaitWell();
       servers.createTopics();
@@ -43,6 +75,7 @@ final class MixedVersionsIT {
         load.start();
         awaitProgress(load);
         updateAllButOne(servers, load);
+        assertThat(servers.status(0)).contains("\"written\":1");
         assertThat(live.readMore(MixedLoad.PLAIN)).isPositive();
         assertThat(live.batched()).isZero();
 
@@ -55,12 +88,7 @@ final class MixedVersionsIT {
         awaitProgress(load);
 
         returnToEarlierVersion(servers, earlier, load);
-        load.stopSending();
-        verdict.settle(live);
-        verdict.checkAgainstLedger(live);
-        verdict.checkReread(servers.nameServers(), live);
-        load.violations(live).forEach(verdict::add);
-        System.out.printf("mixed versions: %s; %d batched%n", ledger.summary(), live.batched());
+        recount(servers, load, live);
       }
     }
     assertThat(verdict.violations()).isEmpty();
@@ -89,7 +117,6 @@ final class MixedVersionsIT {
     servers.server(2).restart();
     servers.awaitWell();
     awaitProgress(load);
-    assertThat(servers.status(0)).contains("\"written\":1");
   }
 
   /** The member is refused with cause and remedy on both sides, until it is updated again. */
@@ -112,6 +139,16 @@ final class MixedVersionsIT {
     awaitProgress(load);
   }
 
+  private void recount(ReplicatedServers servers, BurstLoad load, VisibleLog live)
+      throws Exception {
+    load.stopSending();
+    verdict.settle(live);
+    verdict.checkAgainstLedger(live);
+    verdict.checkReread(servers.nameServers(), live);
+    load.violations(live).forEach(verdict::add);
+    System.out.printf("mixed versions: %s; %d batched%n", ledger.summary(), live.batched());
+  }
+
   private static void await(ReplicatedServers servers, int member, String status) {
     Awaitility.await(status).atMost(TIMEOUT).until(() -> servers.status(member).contains(status));
   }
@@ -123,10 +160,10 @@ final class MixedVersionsIT {
         .until(() -> load.acknowledged() > before + MESSAGES_PER_STEP);
   }
 
-  private static Path earlierJar() {
-    String jar = System.getProperty(EARLIER_JAR, "");
+  private static Path releaseJar(String property) {
+    String jar = System.getProperty(property, "");
     if (jar.isEmpty()) {
-      System.out.println("left out: MixedVersionsIT needs -D" + EARLIER_JAR);
+      System.out.println("left out: MixedVersionsIT needs -D" + property);
     }
     assumeTrue(!jar.isEmpty(), "it needs the server of an earlier release");
     return Path.of(jar);
