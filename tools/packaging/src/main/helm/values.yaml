@@ -65,6 +65,8 @@ replication:
 
 # Only in the mode database.
 database:
+  # jdbc, or the engine of a plug-in with a shared store; see docs/operating/plugins.md.
+  engine: jdbc
   # For example jdbc:postgresql://db:5432/bank?currentSchema=mq or jdbc:mysql://db:3306/mq
   url: ""
   username: ""

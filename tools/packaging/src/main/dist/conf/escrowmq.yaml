@@ -37,7 +37,7 @@
 
 # ---- storage ----
 
-# Storage engine: commitlog, rocksdb, jdbc or raft.
+# Storage engine: commitlog, rocksdb, jdbc, raft, or the engine of a plug-in.
 #escrowmq.storage.type: commitlog
 # durable: synced to the disk before a send is acknowledged (group commit). written: in the page cache, survives a kill of the server but not a power cut.
 #escrowmq.storage.durability: durable

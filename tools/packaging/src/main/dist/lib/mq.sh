@@ -84,15 +84,15 @@ java_exec() {
 # Creates the class cache (JEP 483), which shortens the server's start and its first responses. A warm-up run in a scratch directory
 # shows the JVM which classes are needed. The cache is optional: the server also starts without it, or with an outdated one.
 # The warm-up must not find the real server's settings in the environment or the working directory, or it would open that
-# server's database.
+# server's database. It loads no plug-ins, which would bind their default ports.
 prepare_start_cache() {
   echo "preparing fast starts of the server" >&2
   # Not in /tmp, which may be full, read-only, or mounted noexec.
   scratch=$(mktemp -d "${START_CACHE%/*}/rehearsal.XXXXXX") || { echo "mq: starts stay slow: ${START_CACHE%/*} cannot be written" >&2; return 0; }
   (
-    cd "$scratch" || exit
+    cd "$scratch" && mkdir no-plugins || exit
     # shellcheck disable=SC2086
-    exec env -i "PATH=$PATH" "$JAVA_HOME/bin/java" $SERVER_FLAGS "-Xmx${MQ_HEAP:-1g}" "-XX:AOTCacheOutput=$START_CACHE" -jar "$SERVER_JAR" \
+    exec env -i "PATH=$PATH" MQ_PLUGINS=no-plugins "$JAVA_HOME/bin/java" $SERVER_FLAGS "-Xmx${MQ_HEAP:-1g}" "-XX:AOTCacheOutput=$START_CACHE" -jar "$SERVER_JAR" \
       rehearsal "--escrowmq.data-dir=$scratch/data" --escrowmq.remoting.name-server-port=0 --escrowmq.remoting.port=0 \
       --server.port=0
   ) >"$1" 2>&1 &

@@ -27,8 +27,11 @@ replicas is {{ $replicas }}, but a replicated store has 3 or 5 members. Set repl
 {{- if and $shards (lt $shards $replicas) .auth.existingSecret }}
 shards ({{ $shards }}) is less than replicas ({{ $replicas }}), and a server without a shard refuses every user but the administrator. Set shards to at least {{ $replicas }}.
 {{- end }}
+{{- $engine := .database.engine | default "jdbc" }}
 {{- if eq .mode "database" }}
-{{- if not .database.url }}
+{{- if has $engine (list "commitlog" "rocksdb" "raft") }}
+database.engine is {{ $engine }}, which needs volumes. Set mode to single or replicated, and remove database.
+{{- else if and (eq $engine "jdbc") (not .database.url) }}
 database.url is missing. Set it to the JDBC URL of the database.
 {{- else if hasPrefix "jdbc:h2:" .database.url }}
 database.url names H2, which servers cannot share. Use a database server, or the mode single.
@@ -38,7 +41,7 @@ database.url contains a password, which would be readable in a ConfigMap. Put it
 {{- if or .persistence.size .persistence.storageClass .persistence.labels .persistence.annotations }}
 persistence is set, but servers of the mode database have no volumes. Remove persistence.
 {{- end }}
-{{- else if or .database.url .database.username .database.existingSecret }}
+{{- else if or .database.url .database.username .database.existingSecret (ne $engine "jdbc") }}
 database is set, but the mode {{ .mode }} keeps messages on volumes. Set mode to database, or remove database.
 {{- end }}
 {{- end }}
@@ -208,8 +211,8 @@ networkPolicy.operators is empty, so Prometheus could not read the metrics. Add 
 settings has {{ $name }}, which has no valid prefix. Write the full name, such as escrowmq.{{ $name }}.
 {{- else if and (regexMatch "(?i)(password|secret|token|api-?key|authorization)$" $name) (not (regexMatch "^\\$\\{[^}]+\\}$" (toString $value))) }}
 settings has {{ $name }}, which would be readable in a ConfigMap. Set it to ${NAME}, and take NAME from a Secret in extraEnv.
-{{- else if and (eq $name "escrowmq.storage.type") (eq $.Values.mode "single") (not (has $value (list "commitlog" "rocksdb"))) }}
-escrowmq.storage.type is {{ $value }}, but the mode single has commitlog or rocksdb. Remove the setting, and set mode.
+{{- else if and (eq $name "escrowmq.storage.type") (eq $.Values.mode "single") (has (lower (toString $value)) (list "jdbc" "raft")) }}
+escrowmq.storage.type is {{ $value }}, but the mode single has commitlog, rocksdb or a plug-in's engine. Remove the setting, and set mode.
 {{- end }}
 {{- end }}
 {{- end }}

@@ -148,13 +148,16 @@ escrowmq.storage.raft.tls-certificate: /etc/escrowmq/replication/tls.crt
 escrowmq.storage.raft.tls-key: /etc/escrowmq/replication/tls.key
 escrowmq.storage.raft.tls-authority: /etc/escrowmq/replication/ca.crt
 {{- else if eq $values.mode "database" }}
-escrowmq.storage.type: jdbc
-escrowmq.storage.jdbc.url: {{ quote $values.database.url }}
+{{- $engine := $values.database.engine | default "jdbc" }}
+escrowmq.storage.type: {{ $engine }}
+{{- with $values.database.url }}
+escrowmq.storage.{{ $engine }}.url: {{ quote . }}
+{{- end }}
 {{- with $values.database.username }}
-escrowmq.storage.jdbc.username: {{ quote . }}
+escrowmq.storage.{{ $engine }}.username: {{ quote . }}
 {{- end }}
 {{- if $values.database.existingSecret }}
-escrowmq.storage.jdbc.password-file: /etc/escrowmq/database/{{ $values.database.passwordKey }}
+escrowmq.storage.{{ $engine }}.password-file: /etc/escrowmq/database/{{ $values.database.passwordKey }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -2,6 +2,7 @@ package io.escrowmq.server;
 
 import io.escrowmq.commandline.Cli;
 import io.escrowmq.node.NodeEnvironment;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.server.settings.RepeatedArguments;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
@@ -53,6 +54,8 @@ public class EscrowServer {
       NodeEnvironment nodeEnvironment, String... args) {
     try {
       HeapSizeCheck.require();
+// Loaded first, because static initializers of the settings would hide a failure in an Error.
+ProviderRegistry _ = ProviderRegistry.installed();
       return application(nodeEnvironment).run(RepeatedArguments.merge(args));
     } catch (RuntimeException e) {
       StartFailureFormatter.print(e);

@@ -5,6 +5,7 @@ import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeEnvironment;
 import io.escrowmq.node.NodeReloader;
 import io.escrowmq.node.RunningServer;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.NodeSettingsFactory;
@@ -60,7 +61,8 @@ final class NodeStarter
     if (settings.tracing().url().isPresent()) {
       startTracing(settings, (DefaultListableBeanFactory) context.getBeanFactory());
     }
-    startInitiated = true;
+    ProviderRegistry.installed().fromPlugins().forEach(it -> log.info("plug-in loaded: {} {} from {}", it.kind(), it.name(), it.origin()));
+startInitiated = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
       WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);

@@ -1,6 +1,7 @@
 package io.escrowmq.server;
 
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.node.plugin.PluginException;
 import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.SettingsBinder;
 import io.escrowmq.spi.storage.StorageException;
@@ -62,7 +63,10 @@ final class StartFailureFormatter {
             store.remedy(),
             store);
       }
-      if (cause instanceof BindException value) {
+      if (cause instanceof PluginException plugin) {
+return new NodeStartException(PluginException.SUMMARY, plugin.where(), plugin.why(), plugin.remedy(), plugin);
+}
+if (cause instanceof BindException value) {
         return SettingsBinder.refusal(value);
       }
       if (cause instanceof PortInUseException taken) {

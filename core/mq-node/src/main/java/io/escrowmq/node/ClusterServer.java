@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -28,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,10 +77,8 @@ public final class ClusterServer implements RunningServer {
     this.context = environment.storage();
     this.store = store;
     this.protocols =
-        ServiceLoader.load(ProtocolProvider.class, ClusterServer.class.getClassLoader()).stream()
-            .map(ServiceLoader.Provider::get)
-            .toList();
-    this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
+        ProviderRegistry.installed().protocols();
+this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
     this.routes =
         new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
     this.shardNodeOpener =

@@ -3,8 +3,8 @@ package io.escrowmq.node;
 import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.archive.ArchivedStorage;
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.Snapshots;
@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,7 +75,7 @@ public final class EscrowNode implements RunningServer {
   }
 
   /**
-   * Opens the engine, then starts the broker and every enabled protocol on the class path. On
+   * Opens the engine, then starts the broker and every enabled protocol. On
    * failure, closes everything and throws a {@link NodeStartException} with the reason and the
    * remedy.
    */
@@ -91,14 +90,11 @@ public final class EscrowNode implements RunningServer {
 
   /** Starts a node in the given environment, for tests. */
   public static EscrowNode start(NodeSettings settings, NodeEnvironment nodeEnvironment) {
-    ClassLoader loader = EscrowNode.class.getClassLoader();
-    return new NodeBootstrap(settings, nodeEnvironment)
-        .start(
-            ServiceLoader.load(StorageProvider.class, loader),
-            ServiceLoader.load(ProtocolProvider.class, loader));
-  }
+    ProviderRegistry providers = ProviderRegistry.installed();
+ return new NodeBootstrap(settings, nodeEnvironment).start(providers.engines(), providers.protocols());
+}
 
-  /** Starts a node on an open engine, which the node then owns. For deterministic tests. */
+/** Starts a node on an open engine, which the node then owns. For deterministic tests. */
   public static EscrowNode startWithoutProtocols(
       NodeSettings settings,
       NodeEnvironment environment,
@@ -118,12 +114,12 @@ public final class EscrowNode implements RunningServer {
         .forEach(engine -> engine.check(settings));
   }
 
-  /** Ids of the engines on the class path, sorted. */
+  /** Ids of the installed engines, sorted. */
   public static List<String> engines() {
     return installed().map(StorageProvider::id).sorted().toList();
   }
 
-  /** Returns the engine-specific settings of each engine on the class path, by engine id. */
+  /** Returns the engine-specific settings of each installed engine, by engine id. */
   public static SortedMap<String, List<StorageOption>> engineOptions() {
     SortedMap<String, List<StorageOption>> all = new TreeMap<>();
     installed().forEach(engine -> all.put(engine.id(), engine.options()));
@@ -131,9 +127,8 @@ public final class EscrowNode implements RunningServer {
   }
 
   private static Stream<StorageProvider> installed() {
-    return ServiceLoader.load(StorageProvider.class, EscrowNode.class.getClassLoader()).stream()
-        .map(ServiceLoader.Provider::get);
-  }
+    return ProviderRegistry.installed().engines().stream();
+}
 
   /** Returns the broker, for code that embeds the node. */
   public MessageBroker broker() {

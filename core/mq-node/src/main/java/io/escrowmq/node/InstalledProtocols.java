@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 
 /**
@@ -32,14 +32,11 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
             .toList();
   }
 
-  /** Discovers the protocols on the class path. */
+  /** Returns the protocols of the class path and of the plug-ins. */
   public static InstalledProtocols find() {
     return new InstalledProtocols(
-        ServiceLoader.load(ProtocolProvider.class, InstalledProtocols.class.getClassLoader())
-            .stream()
-            .map(ServiceLoader.Provider::get)
-            .toList());
-  }
+        ProviderRegistry.installed().protocols());
+}
 
   /** Returns the settings of each protocol, by protocol id. */
   public Map<String, List<StorageOption>> options() {

@@ -1,13 +1,13 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import java.util.ServiceLoader;
 
 /**
  * Opens the configured intake (outbox) tables, and registers them with the broker, which moves
@@ -71,7 +71,7 @@ final class IntakeOpener {
   private ForeignIntake openExternal(MessageBroker broker, IntakeSettings intake) {
     String url = intake.options().getOrDefault(IntakeSettings.URL, "");
     for (IntakeProvider provider :
-        ServiceLoader.load(IntakeProvider.class, IntakeOpener.class.getClassLoader())) {
+        ProviderRegistry.installed().intakes()) {
       if (provider.accepts(url)) {
         return provider.open(intake.options(), broker.storeName(), time);
       }

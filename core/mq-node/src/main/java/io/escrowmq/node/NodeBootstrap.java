@@ -6,6 +6,7 @@ import io.escrowmq.broker.encryption.EncryptionKeyException;
 import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.node.links.LinkRunner;
 import io.escrowmq.node.names.NamedBroker;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -27,8 +28,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -120,13 +119,6 @@ final class NodeBootstrap {
       new ArchiveOpener(settings, context.time(), background).start(storage, broker);
       complete = true;
       return new EscrowNode(settings, context.time(), storage, broker, running);
-    } catch (ServiceConfigurationError e) {
-      throw new NodeStartException(
-          "An engine or protocol on the class path is broken",
-          "META-INF/services",
-          String.valueOf(e.getMessage()),
-          "Remove its jar, or replace it with an intact one.",
-          e);
     } finally {
       if (!complete) {
         closeStarted();
@@ -262,10 +254,10 @@ final class NodeBootstrap {
     }
   }
 
-  /** Returns the engine with this id from the class path. */
+  /** Returns the installed engine with this id. */
   static StorageProvider engine(String id) {
     return engine(
-        id, ServiceLoader.load(StorageProvider.class, NodeBootstrap.class.getClassLoader()));
+        id, ProviderRegistry.installed().engines());
   }
 
   private static StorageProvider engine(String id, Iterable<StorageProvider> engines) {
@@ -280,8 +272,8 @@ final class NodeBootstrap {
     throw new NodeStartException(
         "The storage engine is unknown",
         "storage type '" + id + "'",
-        "available engines: " + (ids.isEmpty() ? "none on the class path" : ids),
-        "Choose one of these, or add the engine's jar.");
+        "available engines: " + (ids.isEmpty() ? "none" : ids),
+        "Choose one of these, or put the engine's jars into plugins/NAME; see ./mq plugin list.");
   }
 
   private MessageBroker startBroker(Storage storage) {

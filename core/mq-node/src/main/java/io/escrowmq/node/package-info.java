@@ -1,6 +1,6 @@
 /**
  * One EscrowMQ node in plain Java: an engine and protocols discovered through {@link
- * java.util.ServiceLoader}, the broker between them, and their life cycle.
+ * io.escrowmq.node.plugin.ProviderRegistry}, the broker between them, and their life cycle.
  *
  * <p>Start at {@link io.escrowmq.node.EscrowNode}. A test or an application embeds a node with
  * {@code EscrowNode.start(NodeSettings.defaults(directory))}; the server adds configuration, health

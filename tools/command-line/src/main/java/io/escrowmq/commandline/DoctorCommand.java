@@ -10,6 +10,9 @@ import io.escrowmq.commandline.machine.PortOwner;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.EncryptionKeyReport;
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.node.plugin.InstalledProvider;
+import io.escrowmq.node.plugin.PluginException;
+import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.NodeSettingsFactory;
@@ -89,6 +92,10 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     checkJava();
+if (!checkPlugins()) {
+print();
+return ExitCode.FAILED;
+}
     SettingsReport report = checkSettings();
     findings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
     DataDirectoryChecks directory = new DataDirectoryChecks(api.data, disk, time);
@@ -108,7 +115,20 @@ final class DoctorCommand implements Callable<Integer> {
     findings.add(DoctorFinding.of("Java", ok, version, "Run with a JDK " + MIN_JAVA_VERSION + "."));
   }
 
-  private SettingsReport checkSettings() {
+  /** Returns false if a plug-in is broken. The settings cannot be read then, because plug-ins define some. */
+private boolean checkPlugins() {
+try {
+for (InstalledProvider provider : ProviderRegistry.installed().fromPlugins()) {
+findings.add(DoctorFinding.good("plug-in", provider.kind() + " " + provider.name() + " from " + provider.origin()));
+}
+return true;
+} catch (PluginException e) {
+findings.add(DoctorFinding.bad("plug-in", e.where() + ": " + e.why(), e.remedy()));
+return false;
+}
+}
+
+private SettingsReport checkSettings() {
     @Nullable Path file =
         InstalledDefaults.existing(config == null ? InstalledDefaults.settings() : config);
     SettingsReport report = SettingsReport.of(file);

@@ -7,6 +7,7 @@ import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.node.backup.BackupException;
+import io.escrowmq.node.plugin.PluginException;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.copy.CopyFailure;
@@ -56,7 +57,8 @@ final class FailurePrinter {
       case CopyFailure e -> failed(e, e.remedy());
       case BrokerException e -> failed(e, e.remedy());
       case NodeStartException e -> failed(e, e.remedy());
-      case OutOfMemoryError e ->
+      case PluginException e -> failed(e, e.remedy());
+case OutOfMemoryError e ->
           Optional.of(
               new CliException(
                   ExitCode.FAILED,

@@ -25,7 +25,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.unit.DataSize;
 
-/** The settings that the engines and protocols on the class path define themselves. */
+/** The settings that the installed engines and protocols define themselves. */
 enum PluginSettings {
   ENGINES(EscrowSettings.STORAGE, EscrowNode.engineOptions()),
   PROTOCOLS(EscrowSettings.PREFIX, NodeSettingsFactory.PROTOCOLS.options());

@@ -3,6 +3,8 @@ package io.escrowmq.server.settings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.json.reader.SpellingSuggestions;
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.node.plugin.PluginException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -13,12 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +51,17 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
 
   public static SettingsCatalog instance() {
     return INSTANCE;
-  }
+}
+
+/** Refuses a plug-in that defines an existing setting, because one value would control two features. */
+void requireUniqueKeys() {
+Set<String> keys = new HashSet<>();
+for (SettingDescriptor setting : settings) {
+if (!keys.add(normalize(setting.key()))) {
+throw new NodeStartException(PluginException.SUMMARY, setting.key(), "a plug-in defines this setting, which already exists", "Give the provider another id, or the option another name; see ./mq plugin list.");
+}
+}
+}
 
   /** Whether the key is a known setting, ignoring case, dashes and underscores. */
   public boolean knows(String key) {

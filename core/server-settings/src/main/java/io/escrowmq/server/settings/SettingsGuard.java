@@ -73,7 +73,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
    */
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
-    KubernetesServiceLinks.hide(environment, catalog);
+    catalog.requireUniqueKeys();
+KubernetesServiceLinks.hide(environment, catalog);
     SettingsProblems problems = new SettingsProblems();
     UnknownKeyCheck keys = new UnknownKeyCheck(catalog);
     keys.check(environment, problems);

@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,14 @@ public final class PluginSettingsTest {
     assertThatThrownBy(() -> bind("label", "\"quoted\"")).hasMessageContaining("quotation marks");
   }
 
-  private static Map<String, String> bind(String option, String value) {
+  @Test
+void aPluginCannotDefineASettingOfTheServer() {
+List<SettingDescriptor> settings = new ArrayList<>(SettingsCatalog.instance().settings());
+settings.add(new SettingDescriptor("escrowmq.security.enabled", "text", "", "A clash."));
+assertThatThrownBy(new SettingsCatalog(settings)::requireUniqueKeys).hasMessageContainingAll("escrowmq.security.enabled", "already exists");
+}
+
+private static Map<String, String> bind(String option, String value) {
     return CommandSettingsBinder.bind(Map.of("escrowmq.vault." + option, value))
         .protocols()
         .get("vault");
