@@ -26,7 +26,8 @@ import picocli.CommandLine.Unmatched;
       "Checks that the jdbc engine works on your database: runs the engine's contract tests"
           + " in an empty schema, and compares the engine's throughput with a bare insert loop."
           + " Needs no privileges outside that schema, and leaves it empty.",
-      "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
+      "With --storage, runs the contract tests on temporary stores of a plug-in's engine.",
+"Exit code 0 means that every test passed. See docs/operating/storage-check.md."
     },
     sortOptions = false)
 final class CheckCommand implements Callable<Integer> {
@@ -93,28 +94,41 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
+if (targetOptions.namesPlugin()) {
+return checkPlugin();
+}
     CheckTarget target = OptionParsing.parse(spec, targetOptions::target);
-    CheckRun.Plan plan =
-        OptionParsing.parse(
-            spec,
-            () ->
-                new CheckRun.Plan(
-                    SuiteNames.chosen(only, skip),
-                    duration("--time-limit", timeLimit),
-                    duration("--measure", measure)));
-    CommandLine line = spec.commandLine();
+    CheckRun.Plan plan = plan(SuiteNames.all());
+CommandLine line = spec.commandLine();
     try (CheckSqlSession session = CheckSqlSession.connect(target, time)) {
       CheckedSchema schema = CheckedSchema.find(session);
       if (clean) {
         line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
       }
-      CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target);
+      CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
       return new CheckRun(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
     }
   }
 
-  private void refuseUnmatched() {
+  private int checkPlugin() {
+CommandLine line = spec.commandLine();
+for (String option : List.of("--url", "--user", "--password-file", "--measure", "--clean")) {
+if (line.getParseResult().hasMatchedOption(option)) {
+throw new ParameterException(line, option + " applies only to jdbc; pass the settings of a plug-in with --set");
+}
+}
+CheckRun.Plan plan = plan(SuiteNames.ofKit());
+PluginTarget target = OptionParsing.parse(spec, targetOptions::pluginTarget);
+CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
+return new PluginCheckRun(target, plan, report, time).run() ? ExitCode.OK : ExitCode.FAILED;
+}
+
+private CheckRun.Plan plan(List<String> offered) {
+return OptionParsing.parse(spec, () -> new CheckRun.Plan(SuiteNames.chosen(offered, only, skip), offered.size(), duration("--time-limit", timeLimit), duration("--measure", measure)));
+}
+
+private void refuseUnmatched() {
     if (!unmatched.isEmpty()) {
       String first = unmatched.getFirst();
       throw new ParameterException(

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class CheckReport {
 
   private final PrintWriter out;
   private final PrintWriter err;
-  private final CheckTarget target;
+  private final UnaryOperator<String> secretMask;
   private final StringBuilder printed = new StringBuilder();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable Path file;
@@ -44,11 +45,11 @@ final class CheckReport {
   /**
    * Creates a report. If {@code file} is null, {@code begin} chooses a file name with a timestamp.
    */
-  CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, CheckTarget target) {
+  CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, UnaryOperator<String> secretMask) {
     this.out = out;
     this.err = err;
     this.file = file;
-    this.target = target;
+    this.secretMask = secretMask;
   }
 
   /**
@@ -123,14 +124,14 @@ final class CheckReport {
             && entries.size() == planned
             && count(entries, Verdict.FAILED) == 0
             && count(entries, Verdict.PASSED) > 0;
-    int all = SuiteNames.all().size();
+    
     int chosen = plan.suites().size();
     print("Report: %s", String.valueOf(file));
     print(
         "%s: %s%s",
         passed ? "PASSED" : "NOT PASSED",
         counts(entries, planned),
-        chosen == all ? "" : "; only " + chosen + " of " + all + " suites were chosen");
+        chosen == plan.offered() ? "" : "; only " + chosen + " of " + plan.offered() + " suites were chosen");
     ended = true;
     save(printed + details());
     return passed;
@@ -200,14 +201,14 @@ final class CheckReport {
               entry.title()));
       text.append(result.reason().indent(19)).append(result.details().indent(19));
     }
-    return target.maskSecrets(text.toString());
+    return secretMask.apply(text.toString());
   }
 
   private void print(String format, Object... values) {
     // Prints nothing after the end of the report, because a test that ignored its interrupt may
     // still deliver a result.
     if (!ended) {
-      String line = target.maskSecrets(String.format(Locale.ROOT, format, values));
+      String line = secretMask.apply(String.format(Locale.ROOT, format, values));
       out.println(line);
       printed.append(line).append('\n');
     }

@@ -31,7 +31,7 @@ record CheckTarget(Map<String, String> given) {
    * Shorter passwords are not masked in messages. A short password may also occur inside ordinary
    * words, and a reader could infer the password from the masked parts of those words.
    */
-  private static final int MIN_MASKED_LENGTH = 8;
+  static final int MIN_MASKED_LENGTH = 8;
 
   /**
    * Parses the command line's values.
@@ -68,17 +68,22 @@ record CheckTarget(Map<String, String> given) {
     return target;
   }
 
-  private static void requireUseful(String setting) {
+  /** Returns the key of {@code KEY=VALUE}, which must begin with the engine's prefix. */
+static String requireEngineKey(String prefix, String setting) {
     int equals = setting.indexOf('=');
     if (equals < 1) {
       throw new IllegalArgumentException("--set requires KEY=VALUE");
     }
     String key = setting.substring(0, equals).replaceFirst("^escrowmq\\.", "");
-    if (!key.startsWith(PREFIX)) {
+    if (!key.startsWith(prefix)) {
       throw new IllegalArgumentException(
-          "--set " + key + " would change nothing: the check uses only " + PREFIX + "*");
+          "--set " + key + " would change nothing: the check uses only " + prefix + "*");
     }
-    if (key.equals(PREFIX + "url")) {
+    return key;
+}
+
+private static void requireUseful(String setting) {
+if (requireEngineKey(PREFIX, setting).equals(PREFIX + "url")) {
       throw new IllegalArgumentException("Name the database with --url, not with --set");
     }
   }

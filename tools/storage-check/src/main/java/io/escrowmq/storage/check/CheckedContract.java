@@ -11,21 +11,21 @@ import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.launcher.LauncherSession;
 
 /**
- * All suites of the storage contract kit, run against the {@link CheckedEngine} that is stored in
+ * All suites of the storage contract kit, run against the {@link EngineUnderTest} that is stored in
  * the JUnit launcher session.
  */
 @ExtendWith(CheckedContract.FromSession.class)
 final class CheckedContract extends WholeContract {
 
-  private final CheckedEngine engine;
+  private final EngineUnderTest engine;
 
-  CheckedContract(CheckedEngine engine) {
+  CheckedContract(EngineUnderTest engine) {
     this.engine = engine;
   }
 
   /** Sets the engine for the tests that the session runs from now on. */
-  static void use(LauncherSession session, CheckedEngine engine) {
-    session.getStore().put(Namespace.GLOBAL, CheckedEngine.class, engine);
+  static void use(LauncherSession session, EngineUnderTest engine) {
+    session.getStore().put(Namespace.GLOBAL, EngineUnderTest.class, engine);
   }
 
   @Override
@@ -33,15 +33,15 @@ final class CheckedContract extends WholeContract {
     return engine;
   }
 
-  static final class FromSession extends TypeBasedParameterResolver<CheckedEngine> {
+  static final class FromSession extends TypeBasedParameterResolver<EngineUnderTest> {
 
     @Override
-    public CheckedEngine resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    public EngineUnderTest resolveParameter(ParameterContext parameter, ExtensionContext context) {
       return Objects.requireNonNull(
           context
               .getStore(
                   ExtensionContext.StoreScope.LAUNCHER_SESSION, ExtensionContext.Namespace.GLOBAL)
-              .get(CheckedEngine.class, CheckedEngine.class));
+              .get(EngineUnderTest.class, EngineUnderTest.class));
     }
   }
 }

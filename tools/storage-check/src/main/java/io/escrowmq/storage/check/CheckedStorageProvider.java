@@ -8,7 +8,6 @@ import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.storage.jdbc.JdbcStorageProvider;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -22,9 +21,11 @@ final class CheckedStorageProvider implements StorageProvider {
   private final Set<Storage> open = ConcurrentHashMap.newKeySet();
   private final StoreTables tables;
   private final CheckTarget target;
-  private volatile boolean stopped;
+  private final Runnable stopCheck;
 
-  CheckedStorageProvider(StoreTables tables, CheckTarget target) {
+  /** Creates the provider. {@code stopCheck} must throw once no further store may be opened. */
+CheckedStorageProvider(StoreTables tables, CheckTarget target, Runnable stopCheck) {
+this.stopCheck = stopCheck;
     this.tables = tables;
     this.target = target;
   }
@@ -58,22 +59,11 @@ final class CheckedStorageProvider implements StorageProvider {
     open.forEach(Storage::close);
   }
 
-  /** Prevents any further store from being opened. */
-  void stop() {
-    stopped = true;
-  }
-
-  boolean isStopped() {
-    return stopped;
-  }
-
   void requireRunning() {
-    if (stopped) {
-      throw new CancellationException("the check was stopped");
-    }
-  }
+stopCheck.run();
+}
 
-  CheckTarget target() {
+CheckTarget target() {
     return target;
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import io.escrowmq.storage.check.CheckResult.Verdict;
 import io.escrowmq.storage.check.CheckedEngine.StoreSlot;
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ final class ContractKitRunner implements AutoCloseable {
       stores.closeAll();
       tables.empty();
       CheckedEngine engine = new CheckedEngine(stores, storeSlot, options);
-      CheckResult result = run(test, engine);
+      CheckResult result = execute(test, engine);
       if (result.verdict() != Verdict.PASSED) {
         return result.withNotes(
             engine.used(StoreSlot.SECOND)
@@ -120,7 +121,13 @@ final class ContractKitRunner implements AutoCloseable {
     return CheckResult.PASSED;
   }
 
-  private CheckResult run(Case test, CheckedEngine engine) {
+  /** Runs a test once, on an engine that provides any number of empty stores. */
+CheckResult run(Case test, EngineUnderTest engine) {
+String reason = LEFT_OUT.get(test.method());
+return reason == null ? execute(test, engine) : CheckResult.leftOut(reason);
+}
+
+private CheckResult execute(Case test, EngineUnderTest engine) {
     CheckedContract.use(session, engine);
     List<CheckResult> results = new ArrayList<>();
     TestExecutionListener listener =

@@ -15,37 +15,38 @@ final class SuiteNames implements Iterable<String> {
   static final String RATES = "Rates";
 
   static List<String> all() {
-    return Stream.concat(
-            Stream.of(WholeContract.class.getDeclaredClasses()).map(Class::getSimpleName).sorted(),
-            Stream.of(RATES))
-        .toList();
-  }
+    return Stream.concat(ofKit().stream(), Stream.of(RATES)).toList();
+}
 
-  /**
+static List<String> ofKit() {
+return Stream.of(WholeContract.class.getDeclaredClasses()).map(Class::getSimpleName).sorted().toList();
+}
+
+/**
    * Returns the suites that two case-insensitive lists of names select.
    *
    * @param only empty for all suites
    * @throws IllegalArgumentException if a name is unknown, or no suite remains
    */
-  static List<String> chosen(List<String> only, List<String> skip) {
-    List<String> chosen = new ArrayList<>(all());
+  static List<String> chosen(List<String> offered, List<String> only, List<String> skip) {
+    List<String> chosen = new ArrayList<>(offered);
     if (!only.isEmpty()) {
-      chosen.retainAll(only.stream().map(SuiteNames::known).toList());
+      chosen.retainAll(only.stream().map(name -> known(offered, name)).toList());
     }
-    chosen.removeAll(skip.stream().map(SuiteNames::known).toList());
+    chosen.removeAll(skip.stream().map(name -> known(offered, name)).toList());
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException("--only and --skip leave no suite to run");
     }
     return chosen;
   }
 
-  private static String known(String name) {
-    return all().stream()
+  private static String known(List<String> offered, String name) {
+    return offered.stream()
         .filter(name.strip()::equalsIgnoreCase)
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "There is no suite '" + name + "'; there are " + String.join(", ", all())));
+                "There is no suite '" + name + "'; there are " + String.join(", ", offered)));
   }
 
   @Override

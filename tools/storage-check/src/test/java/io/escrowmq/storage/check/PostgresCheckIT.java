@@ -121,7 +121,7 @@ final class PostgresCheckIT {
         SchemaClaim claim = SchemaClaim.take(CheckedSchema.find(checkSqlSession));
         ContractKitRunner contractKitRunner = new ContractKitRunner()) {
       StoreTables tables = new StoreTables(CheckedSchema.find(checkSqlSession), claim);
-      CheckedStorageProvider stores = new CheckedStorageProvider(tables, target);
+      CheckedStorageProvider stores = new CheckedStorageProvider(tables, target, () -> {});
       tables.make();
       ContractKitRunner.Case test =
           contractKitRunner.cases(List.of("Copy")).stream()
