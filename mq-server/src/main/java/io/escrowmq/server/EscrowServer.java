@@ -54,8 +54,8 @@ public class EscrowServer {
       NodeEnvironment nodeEnvironment, String... args) {
     try {
       HeapSizeCheck.require();
-// Loaded first, because static initializers of the settings would hide a failure in an Error.
-ProviderRegistry _ = ProviderRegistry.installed();
+      // Loaded first, because static initializers of the settings would hide a failure in an Error.
+      ProviderRegistry _ = ProviderRegistry.installed();
       return application(nodeEnvironment).run(RepeatedArguments.merge(args));
     } catch (RuntimeException e) {
       StartFailureFormatter.print(e);

@@ -61,8 +61,11 @@ final class NodeStarter
     if (settings.tracing().url().isPresent()) {
       startTracing(settings, (DefaultListableBeanFactory) context.getBeanFactory());
     }
-    ProviderRegistry.installed().fromPlugins().forEach(it -> log.info("plug-in loaded: {} {} from {}", it.kind(), it.name(), it.origin()));
-startInitiated = true;
+    ProviderRegistry.installed()
+        .fromPlugins()
+        .forEach(
+            it -> log.info("plug-in loaded: {} {} from {}", it.kind(), it.name(), it.origin()));
+    startInitiated = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
       WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);

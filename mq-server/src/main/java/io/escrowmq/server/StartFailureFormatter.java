@@ -64,9 +64,10 @@ final class StartFailureFormatter {
             store);
       }
       if (cause instanceof PluginException plugin) {
-return new NodeStartException(PluginException.SUMMARY, plugin.where(), plugin.why(), plugin.remedy(), plugin);
-}
-if (cause instanceof BindException value) {
+        return new NodeStartException(
+            PluginException.SUMMARY, plugin.where(), plugin.why(), plugin.remedy(), plugin);
+      }
+      if (cause instanceof BindException value) {
         return SettingsBinder.refusal(value);
       }
       if (cause instanceof PortInUseException taken) {

@@ -76,9 +76,8 @@ public final class ClusterServer implements RunningServer {
     this.cluster = cluster;
     this.context = environment.storage();
     this.store = store;
-    this.protocols =
-        ProviderRegistry.installed().protocols();
-this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
+    this.protocols = ProviderRegistry.installed().protocols();
+    this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
     this.routes =
         new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
     this.shardNodeOpener =

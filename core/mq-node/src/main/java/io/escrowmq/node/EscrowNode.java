@@ -75,9 +75,8 @@ public final class EscrowNode implements RunningServer {
   }
 
   /**
-   * Opens the engine, then starts the broker and every enabled protocol. On
-   * failure, closes everything and throws a {@link NodeStartException} with the reason and the
-   * remedy.
+   * Opens the engine, then starts the broker and every enabled protocol. On failure, closes
+   * everything and throws a {@link NodeStartException} with the reason and the remedy.
    */
   public static EscrowNode start(NodeSettings settings) {
     return start(settings, NodeEnvironment.ofMachine());
@@ -91,10 +90,11 @@ public final class EscrowNode implements RunningServer {
   /** Starts a node in the given environment, for tests. */
   public static EscrowNode start(NodeSettings settings, NodeEnvironment nodeEnvironment) {
     ProviderRegistry providers = ProviderRegistry.installed();
- return new NodeBootstrap(settings, nodeEnvironment).start(providers.engines(), providers.protocols());
-}
+    return new NodeBootstrap(settings, nodeEnvironment)
+        .start(providers.engines(), providers.protocols());
+  }
 
-/** Starts a node on an open engine, which the node then owns. For deterministic tests. */
+  /** Starts a node on an open engine, which the node then owns. For deterministic tests. */
   public static EscrowNode startWithoutProtocols(
       NodeSettings settings,
       NodeEnvironment environment,
@@ -128,7 +128,7 @@ public final class EscrowNode implements RunningServer {
 
   private static Stream<StorageProvider> installed() {
     return ProviderRegistry.installed().engines().stream();
-}
+  }
 
   /** Returns the broker, for code that embeds the node. */
   public MessageBroker broker() {

@@ -34,9 +34,8 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
 
   /** Returns the protocols of the class path and of the plug-ins. */
   public static InstalledProtocols find() {
-    return new InstalledProtocols(
-        ProviderRegistry.installed().protocols());
-}
+    return new InstalledProtocols(ProviderRegistry.installed().protocols());
+  }
 
   /** Returns the settings of each protocol, by protocol id. */
   public Map<String, List<StorageOption>> options() {

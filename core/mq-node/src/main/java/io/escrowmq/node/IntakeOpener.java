@@ -70,8 +70,7 @@ final class IntakeOpener {
 
   private ForeignIntake openExternal(MessageBroker broker, IntakeSettings intake) {
     String url = intake.options().getOrDefault(IntakeSettings.URL, "");
-    for (IntakeProvider provider :
-        ProviderRegistry.installed().intakes()) {
+    for (IntakeProvider provider : ProviderRegistry.installed().intakes()) {
       if (provider.accepts(url)) {
         return provider.open(intake.options(), broker.storeName(), time);
       }

@@ -256,8 +256,7 @@ final class NodeBootstrap {
 
   /** Returns the installed engine with this id. */
   static StorageProvider engine(String id) {
-    return engine(
-        id, ProviderRegistry.installed().engines());
+    return engine(id, ProviderRegistry.installed().engines());
   }
 
   private static StorageProvider engine(String id, Iterable<StorageProvider> engines) {

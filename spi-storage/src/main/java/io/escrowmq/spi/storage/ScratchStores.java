@@ -3,11 +3,16 @@ package io.escrowmq.spi.storage;
 import java.util.Map;
 
 /**
- * Creates and deletes the temporary stores in which {@code ./mq storage check} runs the contract kit. The operator's options may describe a store that is in use, which an implementation must not touch. Thread-safe.
+ * Creates and deletes the temporary stores in which {@code ./mq storage check} runs the contract
+ * kit. The operator's options may describe a store that is in use, which an implementation must not
+ * touch. Thread-safe.
  */
 public interface ScratchStores {
 
-  /** For an engine that keeps nothing outside {@link StorageSettings#directory}. The check creates and deletes the directories. */
+  /**
+   * For an engine that keeps nothing outside {@link StorageSettings#directory}. The check creates
+   * and deletes the directories.
+   */
   ScratchStores IN_DIRECTORY =
       new ScratchStores() {
         @Override
@@ -20,9 +25,11 @@ public interface ScratchStores {
       };
 
   /**
-   * Prepares a place for an empty store, such as a schema, and returns the options that open the store there. The options should turn off periodic retention.
+   * Prepares a place for an empty store, such as a schema, and returns the options that open the
+   * store there. The options should turn off periodic retention.
    *
-   * @param name a new name of at most 40 lower-case letters, digits and underscores, which begins with {@code mq_check_}
+   * @param name a new name of at most 40 lower-case letters, digits and underscores, which begins
+   *     with {@code mq_check_}
    * @param options the operator's options
    * @throws StorageException if the place cannot be created, or already exists
    */

@@ -65,15 +65,15 @@ public interface StorageProvider {
    * @return empty if {@link #open} can open the stores
    */
   default Optional<ShardFiles> shardFiles() {
-return Optional.empty();
-}
+    return Optional.empty();
+  }
 
-/**
- * Returns the temporary stores for {@code ./mq storage check --storage ID}.
- *
- * @return empty if the engine does not support the check
- */
-default Optional<ScratchStores> scratchStores() {
-return Optional.empty();
-}
+  /**
+   * Returns the temporary stores for {@code ./mq storage check --storage ID}.
+   *
+   * @return empty if the engine does not support the check
+   */
+  default Optional<ScratchStores> scratchStores() {
+    return Optional.empty();
+  }
 }

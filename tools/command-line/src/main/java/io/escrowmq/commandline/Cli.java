@@ -68,7 +68,7 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
           ApplicationTableCommands.InboxCommand.class,
           ApplicationTableCommands.JournalCommand.class,
           ConfigCommand.class,
-PluginCommand.class,
+          PluginCommand.class,
           ContextCommand.class,
           CompletionCommand.class,
           DoctorCommand.class);

@@ -92,10 +92,10 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     checkJava();
-if (!checkPlugins()) {
-print();
-return ExitCode.FAILED;
-}
+    if (!checkPlugins()) {
+      print();
+      return ExitCode.FAILED;
+    }
     SettingsReport report = checkSettings();
     findings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
     DataDirectoryChecks directory = new DataDirectoryChecks(api.data, disk, time);
@@ -115,20 +115,25 @@ return ExitCode.FAILED;
     findings.add(DoctorFinding.of("Java", ok, version, "Run with a JDK " + MIN_JAVA_VERSION + "."));
   }
 
-  /** Returns false if a plug-in is broken. The settings cannot be read then, because plug-ins define some. */
-private boolean checkPlugins() {
-try {
-for (InstalledProvider provider : ProviderRegistry.installed().fromPlugins()) {
-findings.add(DoctorFinding.good("plug-in", provider.kind() + " " + provider.name() + " from " + provider.origin()));
-}
-return true;
-} catch (PluginException e) {
-findings.add(DoctorFinding.bad("plug-in", e.where() + ": " + e.why(), e.remedy()));
-return false;
-}
-}
+  /**
+   * Returns false if a plug-in is broken. The settings cannot be read then, because plug-ins define
+   * some.
+   */
+  private boolean checkPlugins() {
+    try {
+      for (InstalledProvider provider : ProviderRegistry.installed().fromPlugins()) {
+        findings.add(
+            DoctorFinding.good(
+                "plug-in", provider.kind() + " " + provider.name() + " from " + provider.origin()));
+      }
+      return true;
+    } catch (PluginException e) {
+      findings.add(DoctorFinding.bad("plug-in", e.where() + ": " + e.why(), e.remedy()));
+      return false;
+    }
+  }
 
-private SettingsReport checkSettings() {
+  private SettingsReport checkSettings() {
     @Nullable Path file =
         InstalledDefaults.existing(config == null ? InstalledDefaults.settings() : config);
     SettingsReport report = SettingsReport.of(file);

@@ -58,7 +58,7 @@ final class FailurePrinter {
       case BrokerException e -> failed(e, e.remedy());
       case NodeStartException e -> failed(e, e.remedy());
       case PluginException e -> failed(e, e.remedy());
-case OutOfMemoryError e ->
+      case OutOfMemoryError e ->
           Optional.of(
               new CliException(
                   ExitCode.FAILED,

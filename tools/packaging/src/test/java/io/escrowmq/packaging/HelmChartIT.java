@@ -142,6 +142,8 @@ final class HelmChartIT {
           single     | networkPolicy.egress.enabled=true     | Set networkPolicy.enabled
           single     | serviceAccountName=a,serviceAccountAnnotations.b=c | Annotate a yourself
           single     | commonLabels.a=b,podLabels.a=c        | podLabels has a
+          database   | database.engine=rocksdb               | which needs volumes
+          single     | database.engine=ledger                | Set mode to database
           database   | persistence.size=1Gi                  | Remove persistence
           database   | database.url=jdbc:mariadb:?password=x | set database.existingSecret
           """)
@@ -167,6 +169,19 @@ final class HelmChartIT {
       Commands.Run more = template("database", "shards=6", connected);
       assertThat(more.code()).as(more.printed()).isZero();
     }
+  }
+
+  @Test
+  void selectsTheEngineOfAPlugin() throws Exception {
+    assertThat(
+            find(render("database", "database.engine=ledger,database.url="), "ConfigMap")
+                .toString())
+        .contains("storage.type: ledger", "storage.ledger.password-file")
+        .doesNotContain("jdbc", "ledger.url");
+    assertThat(
+            find(render("single", "settings.escrowmq\\.storage\\.type=ledger"), "ConfigMap")
+                .toString())
+        .contains("ledger");
   }
 
   @Test

@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,9 +27,13 @@ final class InstallationLayoutIT {
 
   @TempDir private static Path directory;
   private static InstallationLayout installationLayout;
+  private static Path archive;
+
+  /** The unpacked archive of this version, with the plug-ins of its manual. */
+  private static Path unpacked;
 
   @BeforeAll
-  static void lay() throws IOException {
+  static void lay() throws Exception {
     SourceTree tree = SourceTree.at(Commands.tree());
     boolean listed =
         Stream.of("mq-server", "migration", "storage-check", "job-worker")
@@ -36,6 +43,70 @@ final class InstallationLayoutIT {
     }
     assumeTrue(listed, "no list of contents");
     installationLayout = InstallationLayout.create(tree, directory.resolve("installation"));
+    archive = directory.resolve("escrowmq.tar.gz");
+    TarArchive.write(installationLayout, "unpacked", archive);
+    unpacked = unpack(tree.version());
+    new DocumentedPlugins(unpacked, directory.resolve("plugin-sources")).install();
+  }
+
+  @Test
+  void aTransactionCommitsThroughTheEngineOfTheManual(@TempDir Path data) throws Exception {
+    assertThat(mq(Map.of(), "plugin", "list").printed())
+        .containsPattern("engine +throwaway +.*/plugins/throwaway/throwaway.jar")
+        .containsPattern("protocol +paper ")
+        .containsPattern("engine +commitlog +built in");
+    try (InstalledServer server =
+        InstalledServer.start(
+            unpacked.resolve("bin/mq"),
+            "--storage",
+            "throwaway",
+            "--data",
+            data.toString(),
+            "--set",
+            "paper.port=0")) {
+      assertThat(server.ready()).contains("storage=throwaway", " paper=");
+      server.send("orders", "k-1", "plugged in");
+      assertThat(server.messages("orders", "k-1").toString()).contains("plugged in");
+    }
+  }
+
+  @Test
+  void aBrokenPluginStopsTheStart(@TempDir Path plugins) throws Exception {
+    Path jar = Files.createDirectory(plugins.resolve("broken")).resolve("broken.jar");
+    Files.writeString(jar, "half a download");
+    for (String command : List.of("server", "doctor")) {
+      Commands.Run run = mq(Map.of("MQ_PLUGINS", plugins.toString()), command);
+      assertThat(run.code()).isOne();
+      assertThat(run.printed()).contains(jar.toString(), "intact copy").doesNotContain("\tat ");
+    }
+  }
+
+  /** The suite Crash loads the plug-in in child processes. */
+  @Test
+  @Tag("campaign")
+  void theEngineOfTheManualPassesTheStorageCheck() throws Exception {
+    Commands.Run run =
+        mq(
+            Map.of(),
+            "storage",
+            "check",
+            "--storage",
+            "throwaway",
+            "--report",
+            directory.resolve("report.txt").toString());
+    assertThat(run.code()).as(run.printed()).isZero();
+    assertThat(run.printed()).containsPattern("Crash +[1-9]\\d* passed");
+  }
+
+  private static Commands.Run mq(Map<String, String> variables, String... arguments)
+      throws Exception {
+    Map<String, String> all = new HashMap<>(variables);
+    all.putAll(Commands.java());
+    all.put("MQ_FAST_START", "no");
+    return Commands.run(
+        all,
+        Stream.concat(Stream.of(unpacked.resolve("bin/mq").toString()), Stream.of(arguments))
+            .toArray(String[]::new));
   }
 
   @Test
@@ -113,6 +184,8 @@ final class InstallationLayoutIT {
             + data
             + "\nescrowmq.cluster.name: our-bank\n";
     Files.writeString(settings, ours);
+    Path plugin = Files.createDirectory(root.resolve("usr/share/escrowmq/plugins/paper"));
+    Files.copy(unpacked.resolve("plugins/paper/paper.jar"), plugin.resolve("paper.jar"));
 
     install(root, debian(installationLayout));
     assertThat(settings).hasContent(ours);
@@ -122,8 +195,8 @@ final class InstallationLayoutIT {
     assertThat(root.resolve("usr/share/zsh/vendor-completions/_mq"))
         .content()
         .startsWith("#compdef");
-    try (InstalledServer after = InstalledServer.start(mq)) {
-      assertThat(after.ready()).contains("data=" + data, "version=");
+    try (InstalledServer after = InstalledServer.start(mq, "--set", "paper.port=0")) {
+      assertThat(after.ready()).contains("data=" + data, "version=", " paper=");
       assertThat(after.messages("orders", "k-1").toString()).contains("kept");
       assertThat(Commands.run(Commands.java(), mq.toString(), "cluster", "info").printed())
           .contains("our-bank");
@@ -138,11 +211,9 @@ final class InstallationLayoutIT {
    * symbolic link.
    */
   private static void upgradeArchive(Path data) throws Exception {
-    Path archive = directory.resolve("escrowmq.tar.gz");
-    TarArchive.write(installationLayout, "unpacked", archive);
     Path link = directory.resolve("escrowmq");
     Path mq = link.resolve("bin/mq");
-    Path old = unpacked(archive, BEFORE);
+    Path old = unpack(BEFORE);
     Files.writeString(old.resolve("lib/version"), BEFORE + "\nabc\n");
     Files.writeString(
         old.resolve(SETTINGS),
@@ -155,19 +226,19 @@ final class InstallationLayoutIT {
     }
 
     String version = installationLayout.tree().version();
-    Path next = unpacked(archive, version);
-    Files.copy(old.resolve(SETTINGS), next.resolve(SETTINGS), StandardCopyOption.REPLACE_EXISTING);
+
+    Files.copy(
+        old.resolve(SETTINGS), unpacked.resolve(SETTINGS), StandardCopyOption.REPLACE_EXISTING);
     Files.delete(link);
-    Files.createSymbolicLink(link, next);
+    Files.createSymbolicLink(link, unpacked);
     assertThat(Commands.succeed(mq.toString(), "version")).isEqualTo("EscrowMQ " + version + "\n");
-    try (InstalledServer after = InstalledServer.start(mq)) {
-      assertThat(after.ready()).contains("data=" + data);
+    try (InstalledServer after = InstalledServer.start(mq, "--set", "paper.enabled=false")) {
+      assertThat(after.ready()).contains("data=" + data).doesNotContain(" paper=");
       assertThat(after.messages("orders", "k-1").toString()).contains("kept");
     }
   }
 
-  private static Path unpacked(Path archive, String version)
-      throws IOException, InterruptedException {
+  private static Path unpack(String version) throws IOException, InterruptedException {
     Commands.succeed("tar", "-xzf", archive.toString(), "-C", directory.toString());
     return Files.move(directory.resolve("unpacked"), directory.resolve("escrowmq-" + version));
   }

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the thread's context class loader during each call into a plug-in, because libraries find their services and resources through that loader. Results that are SPI interfaces, such as a store and its tables, are wrapped too. Thread-safe.
+ * Sets the thread's context class loader during each call into a plug-in, because libraries find
+ * their services and resources through that loader. Results that are SPI interfaces, such as a
+ * store and its tables, are wrapped too. Thread-safe.
  */
 final class ContextLoaderProxy implements InvocationHandler {
 
@@ -23,9 +25,11 @@ final class ContextLoaderProxy implements InvocationHandler {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
           return withSupertypes(type)
-              .filter(it -> it.isInterface() && !it.isSealed() && Modifier.isPublic(it.getModifiers()))
+              .filter(
+                  it -> it.isInterface() && !it.isSealed() && Modifier.isPublic(it.getModifiers()))
               .filter(it -> PluginClassLoader.isSpi(it.getName()))
-              .distinct().toArray(Class<?>[]::new);
+              .distinct()
+              .toArray(Class<?>[]::new);
         }
       };
 
@@ -40,8 +44,12 @@ final class ContextLoaderProxy implements InvocationHandler {
   /** Returns a proxy with the target's SPI interfaces, or the target itself if it has none. */
   static Object wrap(Object target, PluginClassLoader loader) {
     Class<?>[] interfaces = SPI_INTERFACES.get(target.getClass());
-    return interfaces.length == 0 ? target
-        : Proxy.newProxyInstance(ContextLoaderProxy.class.getClassLoader(), interfaces, new ContextLoaderProxy(target, loader));
+    return interfaces.length == 0
+        ? target
+        : Proxy.newProxyInstance(
+            ContextLoaderProxy.class.getClassLoader(),
+            interfaces,
+            new ContextLoaderProxy(target, loader));
   }
 
   @Override
@@ -66,24 +74,30 @@ final class ContextLoaderProxy implements InvocationHandler {
   }
 
   private boolean hasSameTarget(@Nullable Object other) {
-    return other instanceof Proxy && Proxy.getInvocationHandler(other) instanceof ContextLoaderProxy handler && target.equals(handler.target);
+    return other instanceof Proxy
+        && Proxy.getInvocationHandler(other) instanceof ContextLoaderProxy handler
+        && target.equals(handler.target);
   }
 
   /** Whether the method declares an {@code Optional} of an interface, which a proxy can replace. */
   private static boolean holdsInterface(Method method) {
     return method.getGenericReturnType() instanceof ParameterizedType optional
-        && optional.getActualTypeArguments()[0] instanceof Class<?> type && type.isInterface();
+        && optional.getActualTypeArguments()[0] instanceof Class<?> type
+        && type.isInterface();
   }
 
   /** A missing library usually shows when a provider opens its store or starts its listener. */
   private Throwable explained(Throwable failure) {
     boolean starting = target instanceof StorageProvider || target instanceof ProtocolProvider;
-    return starting && (failure instanceof LinkageError || failure instanceof ServiceConfigurationError)
-        ? PluginException.brokenCode(loader.folder().toString(), failure) : failure;
+    return starting
+            && (failure instanceof LinkageError || failure instanceof ServiceConfigurationError)
+        ? PluginException.brokenCode(loader.folder().toString(), failure)
+        : failure;
   }
 
   private static Stream<Class<?>> withSupertypes(Class<?> type) {
-    Stream<Class<?>> parents = Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    Stream<Class<?>> parents =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
     return Stream.concat(Stream.of(type), parents.flatMap(ContextLoaderProxy::withSupertypes));
   }
 }

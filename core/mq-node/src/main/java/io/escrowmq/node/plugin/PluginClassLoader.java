@@ -13,17 +13,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The class loader of one plug-in, which sees the JDK, the SPIs, the SLF4J API and its own jars. The SPIs and SLF4J always come from the server, even if the plug-in has copies of them.
+ * The class loader of one plug-in, which sees the JDK, the SPIs, the SLF4J API and its own jars.
+ * The SPIs and SLF4J always come from the server, even if the plug-in has copies of them.
  */
 final class PluginClassLoader extends URLClassLoader {
 
   private static final ClassLoader SERVER = PluginClassLoader.class.getClassLoader();
 
   /** The protocol SPI exposes types of the stream coordinator. */
-  private static final Pattern SPI = Pattern.compile("io\\.escrowmq\\.(spi|stream\\.coordinator)\\..+");
+  private static final Pattern SPI =
+      Pattern.compile("io\\.escrowmq\\.(spi|stream\\.coordinator)\\..+");
 
   private static final Pattern KIT = Pattern.compile("io\\.escrowmq\\.spi\\.\\w+\\.testkit\\..+");
-  private static final Pattern LOGGING = Pattern.compile("org\\.slf4j\\.((event|helpers|spi)\\.)?[^.]+");
+  private static final Pattern LOGGING =
+      Pattern.compile("org\\.slf4j\\.((event|helpers|spi)\\.)?[^.]+");
 
   static {
     registerAsParallelCapable();
@@ -32,7 +35,10 @@ final class PluginClassLoader extends URLClassLoader {
   private final Path folder;
 
   PluginClassLoader(Path folder, List<Path> jars) {
-    super("plugin-" + folder.getFileName(), jars.stream().map(PluginClassLoader::url).toArray(URL[]::new), getPlatformClassLoader());
+    super(
+        "plugin-" + folder.getFileName(),
+        jars.stream().map(PluginClassLoader::url).toArray(URL[]::new),
+        getPlatformClassLoader());
     this.folder = folder;
   }
 
@@ -61,7 +67,9 @@ final class PluginClassLoader extends URLClassLoader {
   /** Returns the file names of the plug-in's jars that contain a class. */
   List<String> jarsWith(String className) throws IOException {
     return Collections.list(findResources(classFile(className))).stream()
-        .map(url -> URI.create(url.getPath()).getPath()).map(path -> path.replaceFirst(".*/([^/]+)!/.*", "$1")).toList();
+        .map(url -> URI.create(url.getPath()).getPath())
+        .map(path -> path.replaceFirst(".*/([^/]+)!/.*", "$1"))
+        .toList();
   }
 
   private static boolean isShared(String className) {

@@ -6,7 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when an engine or a protocol cannot be loaded. Has the location, the reason and a remedy. */
+/**
+ * Thrown when an engine or a protocol cannot be loaded. Has the location, the reason and a remedy.
+ */
 public final class PluginException extends RuntimeException {
 
   /** The beginning of every message. */
@@ -31,17 +33,24 @@ public final class PluginException extends RuntimeException {
   }
 
   static PluginException unreadable(Path path, Exception cause) {
-    return new PluginException(path.toString(), "the file or folder is unreadable or damaged (" + cause + ")",
-        "Give this account permission to read it, or replace it with an intact copy.", cause);
+    return new PluginException(
+        path.toString(),
+        "the file or folder is unreadable or damaged (" + cause + ")",
+        "Give this account permission to read it, or replace it with an intact copy.",
+        cause);
   }
 
   /** Reports a failure to link or initialize the classes of a provider. */
   static PluginException brokenCode(String where, Throwable failure) {
-    return new PluginException(where,
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-            .map(Throwable::toString).collect(Collectors.joining(", caused by ")),
+    return new PluginException(
+        where,
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(MAX_CAUSES)
+            .map(Throwable::toString)
+            .collect(Collectors.joining(", caused by ")),
         "If a class is missing, put its library's jar beside the plug-in's jar. Otherwise"
-            + " replace or remove the plug-in.", failure);
+            + " replace or remove the plug-in.",
+        failure);
   }
 
   public String where() {

@@ -22,7 +22,9 @@ final class PluginFolder {
   private PluginFolder() {}
 
   /**
-   * Returns the folder that {@code variable} names, or else the folder of the installation whose {@code lib} has the first entry of the class path. A class's code source cannot be used, because it names the folder in which the AOT cache was created.
+   * Returns the folder that {@code variable} names, or else the folder of the installation whose
+   * {@code lib} has the first entry of the class path. A class's code source cannot be used,
+   * because it names the folder in which the AOT cache was created.
    */
   static Optional<Path> locate(@Nullable String variable, String classPath) {
     if (variable != null && !variable.isBlank()) {
@@ -30,21 +32,27 @@ final class PluginFolder {
     }
     Path program = Path.of(classPath.split(File.pathSeparator, 2)[0]).toAbsolutePath();
     Path folder = program.resolve("../../plugins").normalize();
-    return Files.exists(program.resolveSibling("mq.sh")) && Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
-        ? Optional.of(folder) : Optional.empty();
+    return Files.exists(program.resolveSibling("mq.sh"))
+            && Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
+        ? Optional.of(folder)
+        : Optional.empty();
   }
 
   /** Returns the folders of the plug-ins, sorted by name. */
   static List<Path> plugins(Path folder) {
     if (Files.notExists(folder) || Files.isRegularFile(folder)) {
-      throw new PluginException(folder, "there is no such folder", "Create the folder, or correct " + VARIABLE + ".");
+      throw new PluginException(
+          folder, "there is no such folder", "Create the folder, or correct " + VARIABLE + ".");
     }
     List<Path> plugins = new ArrayList<>();
     for (Path entry : entries(folder)) {
       if (!Files.isRegularFile(entry)) {
         plugins.add(entry);
       } else if (isJar(entry)) {
-        throw new PluginException(entry, "each plug-in needs a folder of its own", "Move the jar into " + folder.resolve("NAME") + ".");
+        throw new PluginException(
+            entry,
+            "each plug-in needs a folder of its own",
+            "Move the jar into " + folder.resolve("NAME") + ".");
       }
     }
     return plugins;
@@ -54,7 +62,10 @@ final class PluginFolder {
   static List<Path> jars(Path plugin) {
     List<Path> jars = entries(plugin).stream().filter(PluginFolder::isJar).toList();
     if (jars.isEmpty()) {
-      throw new PluginException(plugin, "the folder has no jar", "Put the plug-in's jars directly into the folder, or remove the folder.");
+      throw new PluginException(
+          plugin,
+          "the folder has no jar",
+          "Put the plug-in's jars directly into the folder, or remove the folder.");
     }
     return jars;
   }
@@ -62,8 +73,11 @@ final class PluginFolder {
   /** Omits the entries that file systems, macOS and the volumes of Kubernetes add. */
   private static List<Path> entries(Path folder) {
     try (Stream<Path> entries = Files.list(folder)) {
-      return entries.filter(entry -> !entry.getFileName().toString().startsWith("."))
-          .filter(entry -> !entry.endsWith("lost+found")).sorted().toList();
+      return entries
+          .filter(entry -> !entry.getFileName().toString().startsWith("."))
+          .filter(entry -> !entry.endsWith("lost+found"))
+          .sorted()
+          .toList();
     } catch (IOException | UncheckedIOException e) {
       throw PluginException.unreadable(folder, e);
     }

@@ -30,7 +30,9 @@ final class PluginLoader {
     jars.forEach(new PluginVerifier(loader)::verify);
     List<InstalledProvider> providers = instantiateAll(loader);
     if (providers.isEmpty()) {
-      throw new PluginException(folder, "no jar declares an engine or a protocol",
+      throw new PluginException(
+          folder,
+          "no jar declares an engine or a protocol",
           "Name the provider's class in META-INF/services/%s or %s, or remove the folder."
               .formatted(StorageProvider.class.getName(), ProtocolProvider.class.getName()));
     }
@@ -61,11 +63,15 @@ final class PluginLoader {
     }
   }
 
-  private static InstalledProvider describe(Kind kind, Object provider, PluginClassLoader loader) throws IOException {
+  private static InstalledProvider describe(Kind kind, Object provider, PluginClassLoader loader)
+      throws IOException {
     String className = provider.getClass().getName();
     List<String> jars = loader.jarsWith(className);
     if (jars.size() > 1) {
-      throw new PluginException(loader.folder(), className + " is in several jars: " + String.join(", ", jars), "Keep only one version of the plug-in.");
+      throw new PluginException(
+          loader.folder(),
+          className + " is in several jars: " + String.join(", ", jars),
+          "Keep only one version of the plug-in.");
     }
     Path jar = loader.folder().resolve(jars.getFirst());
     if (provider instanceof StorageProvider engine) {
@@ -74,7 +80,8 @@ final class PluginLoader {
     if (provider instanceof ProtocolProvider protocol) {
       requireValidNames(jar, protocol.id(), protocol.options());
     }
-    return new InstalledProvider(kind, kind.nameOf(provider), ContextLoaderProxy.wrap(provider, loader), Optional.of(jar));
+    return new InstalledProvider(
+        kind, kind.nameOf(provider), ContextLoaderProxy.wrap(provider, loader), Optional.of(jar));
   }
 
   private static void requireValidNames(Path jar, String id, List<StorageOption> options) {
@@ -84,7 +91,9 @@ final class PluginLoader {
 
   private static void requireMatch(Path jar, Pattern form, String name) {
     if (!form.matcher(name).matches()) {
-      throw new PluginException(jar, "'" + name + "' cannot be part of a setting's name",
+      throw new PluginException(
+          jar,
+          "'" + name + "' cannot be part of a setting's name",
           "Use lower-case letters, digits and hyphens in ids and options, and begin with a letter.");
     }
   }

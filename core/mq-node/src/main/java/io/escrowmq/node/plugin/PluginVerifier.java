@@ -26,7 +26,9 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * Verifies that the jars of a plug-in are intact, and that this server has every type, method and field of the SPIs that the jars refer to. The JVM links lazily, so it would report either problem only when the code runs, possibly during a commit. Not thread-safe.
+ * Verifies that the jars of a plug-in are intact, and that this server has every type, method and
+ * field of the SPIs that the jars refer to. The JVM links lazily, so it would report either problem
+ * only when the code runs, possibly during a commit. Not thread-safe.
  */
 final class PluginVerifier {
 
@@ -55,14 +57,20 @@ final class PluginVerifier {
     } catch (IOException | UncheckedIOException e) {
       throw PluginException.unreadable(jar, e);
     } catch (IllegalArgumentException e) {
-      throw new PluginException(jar.toString(), "a class cannot be parsed (" + e.getMessage() + ")",
-          "Compile the plug-in for Java " + Runtime.version().feature() + ".", e);
+      throw new PluginException(
+          jar.toString(),
+          "a class cannot be parsed (" + e.getMessage() + ")",
+          "Compile the plug-in for Java " + Runtime.version().feature() + ".",
+          e);
     }
   }
 
-  /** Verifies an entry's checksum. Returns its contents if it is a class, and otherwise no bytes. */
+  /**
+   * Verifies an entry's checksum. Returns its contents if it is a class, and otherwise no bytes.
+   */
   private static byte[] read(ZipFile zip, ZipEntry entry) throws IOException {
-    boolean isClass = entry.getName().endsWith(".class") && !entry.getName().startsWith("META-INF/");
+    boolean isClass =
+        entry.getName().endsWith(".class") && !entry.getName().startsWith("META-INF/");
     CRC32 checksum = new CRC32();
     try (InputStream in = new CheckedInputStream(zip.getInputStream(entry), checksum)) {
       byte[] classFile = in.readNBytes(isClass ? MAX_CLASS_BYTES : 0);
@@ -80,7 +88,9 @@ final class PluginVerifier {
       return; // a bundled copy, which is never loaded
     }
     for (PoolEntry entry : model.constantPool()) {
-      if (entry instanceof ClassEntry type && PluginClassLoader.isSpi(name(type)) && outline(name(type)).isEmpty()) {
+      if (entry instanceof ClassEntry type
+          && PluginClassLoader.isSpi(name(type))
+          && outline(name(type)).isEmpty()) {
         throw newerSpi(jar, className, name(type));
       }
       if (entry instanceof MemberRefEntry member && isMissing(member)) {
@@ -97,14 +107,18 @@ final class PluginVerifier {
       return false;
     }
     String signature = member.name().stringValue() + member.type().stringValue();
-    Set<String> owners = member.name().equalsString("<init>") ? Set.of(name(member.owner())) : hierarchy;
+    Set<String> owners =
+        member.name().equalsString("<init>") ? Set.of(name(member.owner())) : hierarchy;
     // A supertype from an absent optional library may declare the member.
-    return owners.stream().allMatch(type -> outline(type).filter(it -> !it.members().contains(signature)).isPresent());
+    return owners.stream()
+        .allMatch(
+            type -> outline(type).filter(it -> !it.members().contains(signature)).isPresent());
   }
 
   private void addWithSupertypes(String type, Set<String> hierarchy) {
     if (hierarchy.add(type)) {
-      outline(type).ifPresent(it -> it.supertypes().forEach(parent -> addWithSupertypes(parent, hierarchy)));
+      outline(type)
+          .ifPresent(it -> it.supertypes().forEach(parent -> addWithSupertypes(parent, hierarchy)));
     }
   }
 
@@ -119,9 +133,17 @@ final class PluginVerifier {
       }
       ClassModel model = ClassFile.of().parse(in.readNBytes(MAX_CLASS_BYTES));
       Set<String> members = new HashSet<>();
-      model.methods().forEach(it -> members.add(it.methodName().stringValue() + it.methodType().stringValue()));
-      model.fields().forEach(it -> members.add(it.fieldName().stringValue() + it.fieldType().stringValue()));
-      List<String> supertypes = Stream.concat(model.superclass().stream(), model.interfaces().stream()).map(PluginVerifier::name).toList();
+      model
+          .methods()
+          .forEach(
+              it -> members.add(it.methodName().stringValue() + it.methodType().stringValue()));
+      model
+          .fields()
+          .forEach(it -> members.add(it.fieldName().stringValue() + it.fieldType().stringValue()));
+      List<String> supertypes =
+          Stream.concat(model.superclass().stream(), model.interfaces().stream())
+              .map(PluginVerifier::name)
+              .toList();
       return Optional.of(new ClassOutline(supertypes, members));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -133,8 +155,10 @@ final class PluginVerifier {
   }
 
   private static PluginException newerSpi(Path jar, String className, String missing) {
-    return new PluginException(jar,
-        "the jar was built for a newer SPI: %s uses %s, which this server lacks".formatted(className, missing),
+    return new PluginException(
+        jar,
+        "the jar was built for a newer SPI: %s uses %s, which this server lacks"
+            .formatted(className, missing),
         "Upgrade EscrowMQ, or build the plug-in against this server's version.");
   }
 }

@@ -37,8 +37,10 @@ public final class ProviderRegistry {
     List<InstalledProvider> providers = new ArrayList<>();
     try {
       for (Kind kind : Kind.values()) {
-        for (Object provider : ServiceLoader.load(kind.service(), ProviderRegistry.class.getClassLoader())) {
-          providers.add(new InstalledProvider(kind, kind.nameOf(provider), provider, Optional.empty()));
+        for (Object provider :
+            ServiceLoader.load(kind.service(), ProviderRegistry.class.getClassLoader())) {
+          providers.add(
+              new InstalledProvider(kind, kind.nameOf(provider), provider, Optional.empty()));
         }
       }
     } catch (ServiceConfigurationError e) {
@@ -54,10 +56,13 @@ public final class ProviderRegistry {
   }
 
   /** Hyphens do not distinguish names, because settings ignore them. */
-  private static void requireUniqueName(Path plugin, InstalledProvider added, List<InstalledProvider> others) {
+  private static void requireUniqueName(
+      Path plugin, InstalledProvider added, List<InstalledProvider> others) {
     for (InstalledProvider other : others) {
-      if (other.kind() == added.kind() && other.name().replace("-", "").equals(added.name().replace("-", ""))) {
-        throw new PluginException(plugin,
+      if (other.kind() == added.kind()
+          && other.name().replace("-", "").equals(added.name().replace("-", ""))) {
+        throw new PluginException(
+            plugin,
             "the %s '%s' already exists (%s)".formatted(other.kind(), other.name(), other.origin()),
             "Remove " + added.origin() + ", or give its provider another id.");
       }
@@ -91,7 +96,10 @@ public final class ProviderRegistry {
   }
 
   private <T> List<T> instances(Class<T> service) {
-    return providers.stream().filter(provider -> provider.kind().service() == service).map(provider -> service.cast(provider.instance())).toList();
+    return providers.stream()
+        .filter(provider -> provider.kind().service() == service)
+        .map(provider -> service.cast(provider.instance()))
+        .toList();
   }
 
   /** Also keeps a failure, so that every caller gets the cause instead of a linkage error. */
@@ -101,7 +109,11 @@ public final class ProviderRegistry {
 
     private static Supplier<ProviderRegistry> loadOnce() {
       try {
-        ProviderRegistry registry = load(PluginFolder.locate(System.getenv(PluginFolder.VARIABLE), System.getProperty("java.class.path", "")));
+        ProviderRegistry registry =
+            load(
+                PluginFolder.locate(
+                    System.getenv(PluginFolder.VARIABLE),
+                    System.getProperty("java.class.path", "")));
         return () -> registry;
       } catch (PluginException e) {
         return () -> {

@@ -54,24 +54,33 @@ final class ProviderRegistryTest {
 
     ProviderRegistry registry = load();
 
-    assertThat(registry.engines()).extracting(StorageProvider::id).contains("commitlog").endsWith("first", "second");
+    assertThat(registry.engines())
+        .extracting(StorageProvider::id)
+        .contains("commitlog")
+        .endsWith("first", "second");
     assertThat(registry.protocols()).extracting(ProtocolProvider::id).contains("remoting");
-    assertThat(registry.fromPlugins()).extracting(InstalledProvider::origin).containsExactly(first.toString(), second.toString());
+    assertThat(registry.fromPlugins())
+        .extracting(InstalledProvider::origin)
+        .containsExactly(first.toString(), second.toString());
   }
 
   @Test
   void aPluginSharesOnlyTheJdkTheSpisAndLogging() throws Exception {
     plugin("a/engine.jar", "sample");
     jar("a/copies.jar", classes(StorageProvider.class, Logger.class, TempDir.class));
-    Snapshots.OfReads snapshots = (Snapshots.OfReads) sharedStore().snapshots().ofAllShards().orElseThrow();
+    Snapshots.OfReads snapshots =
+        (Snapshots.OfReads) sharedStore().snapshots().ofAllShards().orElseThrow();
 
     ClassLoader loader = snapshots.read(_ -> Thread.currentThread().getContextClassLoader());
 
-    for (Class<?> shared : List.of(StorageProvider.class, ProtocolProvider.class, Logger.class, java.sql.Driver.class)) {
+    for (Class<?> shared :
+        List.of(
+            StorageProvider.class, ProtocolProvider.class, Logger.class, java.sql.Driver.class)) {
       assertThat(loader.loadClass(shared.getName())).isSameAs(shared);
     }
     assertThat(loader.loadClass(TempDir.class.getName())).isNotSameAs(TempDir.class);
-    assertThatThrownBy(() -> loader.loadClass("io.netty.buffer.ByteBuf")).isInstanceOf(ClassNotFoundException.class);
+    assertThatThrownBy(() -> loader.loadClass("io.netty.buffer.ByteBuf"))
+        .isInstanceOf(ClassNotFoundException.class);
     assertThat(ServiceLoader.load(ProtocolProvider.class, loader)).isEmpty();
   }
 
@@ -100,23 +109,24 @@ final class ProviderRegistryTest {
     plugin("a/engine.jar", "sample");
     StorageProvider engine = load().engines().getLast();
     assertThatThrownBy(() -> engine.open(StorageSettings.defaults(folder), StorageContext.system()))
-        .isInstanceOf(PluginException.class).hasMessageContainingAll(folder.resolve("a").toString(), "InMemoryStorage");
+        .isInstanceOf(PluginException.class)
+        .hasMessageContainingAll(folder.resolve("a").toString(), "InMemoryStorage");
   }
 
   @Test
   void aBuiltInEngineCannotBeReplaced() throws IOException {
     plugin("a/engine.jar", "commit-log");
     assertRefused("the engine 'commitlog' already exists (built in)");
-}
+  }
 
-@Test
-void anInvalidNameIsRefused() throws IOException {
-plugin("a/engine.jar", "My_Engine");
+  @Test
+  void anInvalidNameIsRefused() throws IOException {
+    plugin("a/engine.jar", "My_Engine");
     assertRefused("'My_Engine' cannot be part of a setting's name");
-}
+  }
 
-@Test
-void aSecondCopyOfAPluginIsRefused() throws IOException {
+  @Test
+  void aSecondCopyOfAPluginIsRefused() throws IOException {
     Path first = plugin("a/engine.jar", "sample");
     plugin("b/engine.jar", "sample");
     assertRefused(folder.resolve("b") + ": the engine 'sample' already exists (" + first);
@@ -136,7 +146,8 @@ void aSecondCopyOfAPluginIsRefused() throws IOException {
     assertRefused("com.example.Misspelt not found");
     plugin("engine.jar", "sample");
     assertRefused("needs a folder of its own");
-    assertThatThrownBy(() -> ProviderRegistry.load(Optional.of(folder.resolve("absent")))).hasMessageContaining("no such folder");
+    assertThatThrownBy(() -> ProviderRegistry.load(Optional.of(folder.resolve("absent"))))
+        .hasMessageContaining("no such folder");
   }
 
   @Test
@@ -157,8 +168,12 @@ void aSecondCopyOfAPluginIsRefused() throws IOException {
   void aNewerSpiIsRefusedEvenIfThePluginBundlesIt() throws IOException {
     plugin("a/engine.jar", "sample");
     ClassDesc newType = ClassDesc.of("io.escrowmq.spi.storage.Later");
-    jar("a/spi.jar", Map.of("io/escrowmq/spi/storage/Later.class", ClassFile.of().build(newType, _ -> {})));
-    referTo(pool -> pool.methodRefEntry(SAMPLE, "options", java.lang.constant.MethodTypeDesc.of(ConstantDescs.CD_List)));
+    jar(
+        "a/spi.jar",
+        Map.of("io/escrowmq/spi/storage/Later.class", ClassFile.of().build(newType, _ -> {})));
+    referTo(pool ->
+        pool.methodRefEntry(
+            SAMPLE, "options", java.lang.constant.MethodTypeDesc.of(ConstantDescs.CD_List)));
     assertThat(load().fromPlugins()).hasSize(1);
 
     referTo(pool -> pool.classEntry(newType));
@@ -187,7 +202,11 @@ void aSecondCopyOfAPluginIsRefused() throws IOException {
   }
 
   private SharedStore sharedStore() {
-    return load().engines().getLast().share(StorageSettings.defaults(folder), StorageContext.system(), 1).orElseThrow();
+    return load()
+        .engines()
+        .getLast()
+        .share(StorageSettings.defaults(folder), StorageContext.system(), 1)
+        .orElseThrow();
   }
 
   private void assertRefused(String cause) {
@@ -195,7 +214,8 @@ void aSecondCopyOfAPluginIsRefused() throws IOException {
   }
 
   private void referTo(Consumer<ConstantPoolBuilder> reference) throws IOException {
-    byte[] caller = ClassFile.of().build(ClassDesc.of("Caller"), type -> reference.accept(type.constantPool()));
+    byte[] caller =
+        ClassFile.of().build(ClassDesc.of("Caller"), type -> reference.accept(type.constantPool()));
     jar("a/caller.jar", Map.of("Caller.class", caller));
   }
 

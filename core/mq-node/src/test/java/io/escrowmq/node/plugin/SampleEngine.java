@@ -25,7 +25,8 @@ public final class SampleEngine implements StorageProvider {
 
   @Override
   public String id() {
-    try (InputStream in = Thread.currentThread().getContextClassLoader().getResourceAsStream("id")) {
+    try (InputStream in =
+        Thread.currentThread().getContextClassLoader().getResourceAsStream("id")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -56,25 +57,25 @@ public final class SampleEngine implements StorageProvider {
       return reader.apply(null);
     }
 
-@Override
-public ShardLeases leases() {
-throw StorageException.refused("only snapshots", "Use them.");
-}
+    @Override
+    public ShardLeases leases() {
+      throw StorageException.refused("only snapshots", "Use them.");
+    }
 
-@Override
-public ServerRegister register() {
-throw StorageException.refused("only snapshots", "Use them.");
-}
+    @Override
+    public ServerRegister register() {
+      throw StorageException.refused("only snapshots", "Use them.");
+    }
 
-@Override
-public Storage open(ShardLeases.ShardLease lease) {
-throw StorageException.refused("only snapshots", "Use them.");
-}
+    @Override
+    public Storage open(ShardLeases.ShardLease lease) {
+      throw StorageException.refused("only snapshots", "Use them.");
+    }
 
-@Override
-public Tables tables(int shard) {
-throw StorageException.refused("only snapshots", "Use them.");
-}
+    @Override
+    public Tables tables(int shard) {
+      throw StorageException.refused("only snapshots", "Use them.");
+    }
 
     @Override
     public void close() {}

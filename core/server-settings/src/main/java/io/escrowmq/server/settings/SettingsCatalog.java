@@ -51,17 +51,24 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
 
   public static SettingsCatalog instance() {
     return INSTANCE;
-}
+  }
 
-/** Refuses a plug-in that defines an existing setting, because one value would control two features. */
-void requireUniqueKeys() {
-Set<String> keys = new HashSet<>();
-for (SettingDescriptor setting : settings) {
-if (!keys.add(normalize(setting.key()))) {
-throw new NodeStartException(PluginException.SUMMARY, setting.key(), "a plug-in defines this setting, which already exists", "Give the provider another id, or the option another name; see ./mq plugin list.");
-}
-}
-}
+  /**
+   * Refuses a plug-in that defines an existing setting, because one value would control two
+   * features.
+   */
+  void requireUniqueKeys() {
+    Set<String> keys = new HashSet<>();
+    for (SettingDescriptor setting : settings) {
+      if (!keys.add(normalize(setting.key()))) {
+        throw new NodeStartException(
+            PluginException.SUMMARY,
+            setting.key(),
+            "a plug-in defines this setting, which already exists",
+            "Give the provider another id, or the option another name; see ./mq plugin list.");
+      }
+    }
+  }
 
   /** Whether the key is a known setting, ignoring case, dashes and underscores. */
   public boolean knows(String key) {

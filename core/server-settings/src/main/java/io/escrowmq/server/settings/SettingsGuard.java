@@ -74,7 +74,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
     catalog.requireUniqueKeys();
-KubernetesServiceLinks.hide(environment, catalog);
+    KubernetesServiceLinks.hide(environment, catalog);
     SettingsProblems problems = new SettingsProblems();
     UnknownKeyCheck keys = new UnknownKeyCheck(catalog);
     keys.check(environment, problems);

@@ -31,13 +31,14 @@ public final class PluginSettingsTest {
   }
 
   @Test
-void aPluginCannotDefineASettingOfTheServer() {
-List<SettingDescriptor> settings = new ArrayList<>(SettingsCatalog.instance().settings());
-settings.add(new SettingDescriptor("escrowmq.security.enabled", "text", "", "A clash."));
-assertThatThrownBy(new SettingsCatalog(settings)::requireUniqueKeys).hasMessageContainingAll("escrowmq.security.enabled", "already exists");
-}
+  void aPluginCannotDefineASettingOfTheServer() {
+    List<SettingDescriptor> settings = new ArrayList<>(SettingsCatalog.instance().settings());
+    settings.add(new SettingDescriptor("escrowmq.security.enabled", "text", "", "A clash."));
+    assertThatThrownBy(new SettingsCatalog(settings)::requireUniqueKeys)
+        .hasMessageContainingAll("escrowmq.security.enabled", "already exists");
+  }
 
-private static Map<String, String> bind(String option, String value) {
+  private static Map<String, String> bind(String option, String value) {
     return CommandSettingsBinder.bind(Map.of("escrowmq.vault." + option, value))
         .protocols()
         .get("vault");

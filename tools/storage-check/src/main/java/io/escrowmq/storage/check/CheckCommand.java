@@ -27,7 +27,7 @@ import picocli.CommandLine.Unmatched;
           + " in an empty schema, and compares the engine's throughput with a bare insert loop."
           + " Needs no privileges outside that schema, and leaves it empty.",
       "With --storage, runs the contract tests on temporary stores of a plug-in's engine.",
-"Exit code 0 means that every test passed. See docs/operating/storage-check.md."
+      "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
     },
     sortOptions = false)
 final class CheckCommand implements Callable<Integer> {
@@ -94,41 +94,51 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
-if (targetOptions.namesPlugin()) {
-return checkPlugin();
-}
+    if (targetOptions.namesPlugin()) {
+      return checkPlugin();
+    }
     CheckTarget target = OptionParsing.parse(spec, targetOptions::target);
     CheckRun.Plan plan = plan(SuiteNames.all());
-CommandLine line = spec.commandLine();
+    CommandLine line = spec.commandLine();
     try (CheckSqlSession session = CheckSqlSession.connect(target, time)) {
       CheckedSchema schema = CheckedSchema.find(session);
       if (clean) {
         line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
       }
-      CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
+      CheckReport report =
+          new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
       return new CheckRun(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
     }
   }
 
   private int checkPlugin() {
-CommandLine line = spec.commandLine();
-for (String option : List.of("--url", "--user", "--password-file", "--measure", "--clean")) {
-if (line.getParseResult().hasMatchedOption(option)) {
-throw new ParameterException(line, option + " applies only to jdbc; pass the settings of a plug-in with --set");
-}
-}
-CheckRun.Plan plan = plan(SuiteNames.ofKit());
-PluginTarget target = OptionParsing.parse(spec, targetOptions::pluginTarget);
-CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
-return new PluginCheckRun(target, plan, report, time).run() ? ExitCode.OK : ExitCode.FAILED;
-}
+    CommandLine line = spec.commandLine();
+    for (String option : List.of("--url", "--user", "--password-file", "--measure", "--clean")) {
+      if (line.getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            line, option + " applies only to jdbc; pass the settings of a plug-in with --set");
+      }
+    }
+    CheckRun.Plan plan = plan(SuiteNames.ofKit());
+    PluginTarget target = OptionParsing.parse(spec, targetOptions::pluginTarget);
+    CheckReport report =
+        new CheckReport(line.getOut(), line.getErr(), reportFile, target::maskSecrets);
+    return new PluginCheckRun(target, plan, report, time).run() ? ExitCode.OK : ExitCode.FAILED;
+  }
 
-private CheckRun.Plan plan(List<String> offered) {
-return OptionParsing.parse(spec, () -> new CheckRun.Plan(SuiteNames.chosen(offered, only, skip), offered.size(), duration("--time-limit", timeLimit), duration("--measure", measure)));
-}
+  private CheckRun.Plan plan(List<String> offered) {
+    return OptionParsing.parse(
+        spec,
+        () ->
+            new CheckRun.Plan(
+                SuiteNames.chosen(offered, only, skip),
+                offered.size(),
+                duration("--time-limit", timeLimit),
+                duration("--measure", measure)));
+  }
 
-private void refuseUnmatched() {
+  private void refuseUnmatched() {
     if (!unmatched.isEmpty()) {
       String first = unmatched.getFirst();
       throw new ParameterException(

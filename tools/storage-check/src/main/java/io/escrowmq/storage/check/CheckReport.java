@@ -45,7 +45,8 @@ final class CheckReport {
   /**
    * Creates a report. If {@code file} is null, {@code begin} chooses a file name with a timestamp.
    */
-  CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, UnaryOperator<String> secretMask) {
+  CheckReport(
+      PrintWriter out, PrintWriter err, @Nullable Path file, UnaryOperator<String> secretMask) {
     this.out = out;
     this.err = err;
     this.file = file;
@@ -124,14 +125,16 @@ final class CheckReport {
             && entries.size() == planned
             && count(entries, Verdict.FAILED) == 0
             && count(entries, Verdict.PASSED) > 0;
-    
+
     int chosen = plan.suites().size();
     print("Report: %s", String.valueOf(file));
     print(
         "%s: %s%s",
         passed ? "PASSED" : "NOT PASSED",
         counts(entries, planned),
-        chosen == plan.offered() ? "" : "; only " + chosen + " of " + plan.offered() + " suites were chosen");
+        chosen == plan.offered()
+            ? ""
+            : "; only " + chosen + " of " + plan.offered() + " suites were chosen");
     ended = true;
     save(printed + details());
     return passed;

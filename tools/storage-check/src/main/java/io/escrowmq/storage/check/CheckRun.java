@@ -18,9 +18,7 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
-/**
- * Runs one check of the jdbc engine, which starts and ends with an empty schema.
- */
+/** Runs one check of the jdbc engine, which starts and ends with an empty schema. */
 final class CheckRun {
 
   private static final int ROUND_TRIPS = 21;
@@ -31,11 +29,11 @@ final class CheckRun {
   private final TimeSource time;
   private final CheckSupervisor supervisor;
 
-/**
+  /**
    * The plan of a check.
    *
    * @param offered the number of suites that exist for the engine
- * @param limit the time after which the tests are stopped
+   * @param limit the time after which the tests are stopped
    * @param measure how long each rate is measured
    */
   record Plan(List<String> suites, int offered, Duration limit, Duration measure) {}
@@ -45,7 +43,7 @@ final class CheckRun {
     this.plan = plan;
     this.report = report;
     this.time = schema.database().time();
-this.supervisor = new CheckSupervisor(report, plan.limit(), time);
+    this.supervisor = new CheckSupervisor(report, plan.limit(), time);
   }
 
   /**
@@ -74,13 +72,14 @@ this.supervisor = new CheckSupervisor(report, plan.limit(), time);
    */
   boolean run() {
     return supervisor.delayingShutdown(() -> {
-try (SchemaClaim claim = SchemaClaim.take(schema); OutputCapture output = OutputCapture.begin()) {
-return run(claim, output);
-}
-});
-}
+      try (SchemaClaim claim = SchemaClaim.take(schema);
+          OutputCapture output = OutputCapture.begin()) {
+        return run(claim, output);
+      }
+    });
+  }
 
-private boolean run(SchemaClaim claim, OutputCapture output) {
+  private boolean run(SchemaClaim claim, OutputCapture output) {
     StoreTables tables;
     ContractKitRunner kit;
     List<ContractKitRunner.Case> cases;
@@ -94,13 +93,14 @@ private boolean run(SchemaClaim claim, OutputCapture output) {
       claim.release();
       throw e;
     }
-    CheckedStorageProvider stores = new CheckedStorageProvider(tables, schema.database().target(), supervisor::requireRunning);
-supervisor.runTests(() -> {
-try (kit) {
-work(kit, cases, tables, stores, output);
-}
-});
-String state = cleanUp(claim, tables, stores);
+    CheckedStorageProvider stores =
+        new CheckedStorageProvider(tables, schema.database().target(), supervisor::requireRunning);
+    supervisor.runTests(() -> {
+      try (kit) {
+        work(kit, cases, tables, stores, output);
+      }
+    });
+    String state = cleanUp(claim, tables, stores);
     int planned = cases.size() + (plan.suites().contains(SuiteNames.RATES) ? 1 : 0);
     return report.end(plan, planned, supervisor.problems(), state);
   }
@@ -148,13 +148,13 @@ String state = cleanUp(claim, tables, stores);
     for (String suite : plan.suites()) {
       if (suite.equals(SuiteNames.RATES)) {
         measure(tables, stores, output, !cases.isEmpty());
-        } else {
-supervisor.runSuite(suite, cases, test -> kit.run(test, tables, stores), output);
-}
-}
-}
+      } else {
+        supervisor.runSuite(suite, cases, test -> kit.run(test, tables, stores), output);
+      }
+    }
+  }
 
-private void measure(
+  private void measure(
       StoreTables tables, CheckedStorageProvider stores, OutputCapture output, boolean used) {
     supervisor.begin("measuring rates");
     long began = time.nanos();

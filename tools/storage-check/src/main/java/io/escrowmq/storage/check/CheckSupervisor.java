@@ -18,11 +18,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs the tests of a check on a separate thread. The caller's thread watches the time limit and JVM shutdown, so that it can clean up regardless of how the tests ended. Thread-safe.
+ * Runs the tests of a check on a separate thread. The caller's thread watches the time limit and
+ * JVM shutdown, so that it can clean up regardless of how the tests ended. Thread-safe.
  */
 final class CheckSupervisor {
 
-private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration PROGRESS = Duration.ofSeconds(30);
 
   /** How long a test may take to end after it was interrupted. */
@@ -32,93 +33,104 @@ private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
 
   private final CheckReport report;
-private final Duration limit;
-private final TimeSource time;
-private final List<String> problems = new CopyOnWriteArrayList<>();
-private volatile boolean signalled;
-private volatile boolean stopped;
-private volatile String activity = "making the tables";
+  private final Duration limit;
+  private final TimeSource time;
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private volatile boolean signalled;
+  private volatile boolean stopped;
+  private volatile String activity = "making the tables";
 
-CheckSupervisor(CheckReport report, Duration limit, TimeSource time) {
-this.report = report;
-this.limit = limit;
-this.time = time;
-}
+  CheckSupervisor(CheckReport report, Duration limit, TimeSource time) {
+    this.report = report;
+    this.limit = limit;
+    this.time = time;
+  }
 
-/** Runs a whole check. On a signal, the JVM exits only after the check has cleaned up. */
-boolean delayingShutdown(BooleanSupplier check) {
-requireTemporaryFolder();
-CountDownLatch ended = new CountDownLatch(1);
-Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
-Runtime.getRuntime().addShutdownHook(hook);
-try {
-return check.getAsBoolean();
-} finally {
-// The hook stays registered: it cannot be removed during shutdown, and from here on it
-// returns immediately.
-ended.countDown();
-}
-}
+  /** Runs a whole check. On a signal, the JVM exits only after the check has cleaned up. */
+  boolean delayingShutdown(BooleanSupplier check) {
+    requireTemporaryFolder();
+    CountDownLatch ended = new CountDownLatch(1);
+    Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return check.getAsBoolean();
+    } finally {
+      // The hook stays registered: it cannot be removed during shutdown, and from here on it
+      // returns immediately.
+      ended.countDown();
+    }
+  }
 
-/** Returns when the tests have ended or were stopped. */
-void runTests(Runnable tests) {
-watch(Thread.ofPlatform().daemon().name("check-tests").uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure)).start(tests));
-}
+  /** Returns when the tests have ended or were stopped. */
+  void runTests(Runnable tests) {
+    watch(
+        Thread.ofPlatform()
+            .daemon()
+            .name("check-tests")
+            .uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure))
+            .start(tests));
+  }
 
-/** Runs and reports those of all planned cases that belong to the suite. */
-void runSuite(String suite, List<ContractKitRunner.Case> cases, Function<ContractKitRunner.Case, CheckResult> runner, OutputCapture output) {
-List<ContractKitRunner.Case> own = cases.stream().filter(test -> test.suite().equals(suite)).toList();
-for (ContractKitRunner.Case test : own) {
-begin("test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title()));
-long began = time.nanos();
-CheckResult result = runner.apply(test);
-requireRunning();
-report.add(suite, test.title(), result.withNotes(output.take()), time.nanos() - began);
-}
-report.suite(suite, own.size());
-}
+  /** Runs and reports those of all planned cases that belong to the suite. */
+  void runSuite(
+      String suite,
+      List<ContractKitRunner.Case> cases,
+      Function<ContractKitRunner.Case, CheckResult> runner,
+      OutputCapture output) {
+    List<ContractKitRunner.Case> own =
+        cases.stream().filter(test -> test.suite().equals(suite)).toList();
+    for (ContractKitRunner.Case test : own) {
+      begin("test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title()));
+      long began = time.nanos();
+      CheckResult result = runner.apply(test);
+      requireRunning();
+      report.add(suite, test.title(), result.withNotes(output.take()), time.nanos() - began);
+    }
+    report.suite(suite, own.size());
+  }
 
-/** Names the current step, for progress and error messages. */
-void begin(String step) {
-activity = step;
-}
+  /** Names the current step, for progress and error messages. */
+  void begin(String step) {
+    activity = step;
+  }
 
-/**
- * Throws if the check was stopped, so that an interrupted test is recorded as neither passed nor
- * failed. Ctrl-C also ends a test's child process, so the test may end before the watching thread
- * has noticed the signal.
- */
-void requireRunning() {
-if (signalled) {
-stopped = true;
-}
-if (stopped) {
-throw new CancellationException("the check was stopped");
-}
-}
+  /**
+   * Throws if the check was stopped, so that an interrupted test is recorded as neither passed nor
+   * failed. Ctrl-C also ends a test's child process, so the test may end before the watching thread
+   * has noticed the signal.
+   */
+  void requireRunning() {
+    if (signalled) {
+      stopped = true;
+    }
+    if (stopped) {
+      throw new CancellationException("the check was stopped");
+    }
+  }
 
-/** Records a failure that keeps the check from passing. */
-void addProblem(String summary, Throwable failure) {
-String explanation = switch (failure) {
-case CliException e -> e.getMessage() + "\n    " + e.hint();
-case StorageException e -> e.getMessage() + "\n    " + e.remedy();
-case PluginException e -> e.getMessage() + "\n    " + e.remedy();
-default -> CheckResult.failed(failure).details();
-};
-problems.add(summary + ": " + explanation);
-}
+  /** Records a failure that keeps the check from passing. */
+  void addProblem(String summary, Throwable failure) {
+    String explanation =
+        switch (failure) {
+          case CliException e -> e.getMessage() + "\n    " + e.hint();
+          case StorageException e -> e.getMessage() + "\n    " + e.remedy();
+          case PluginException e -> e.getMessage() + "\n    " + e.remedy();
+          default -> CheckResult.failed(failure).details();
+        };
+    problems.add(summary + ": " + explanation);
+  }
 
-List<String> problems() {
-return List.copyOf(problems);
-}
+  List<String> problems() {
+    return List.copyOf(problems);
+  }
 
-private void onUncaughtFailure(Throwable failure) {
-if (!stopped) {
-addProblem("Stopped at " + activity, failure);
-}
-}
+  private void onUncaughtFailure(Throwable failure) {
+    if (!stopped) {
+      addProblem("Stopped at " + activity, failure);
+    }
+  }
 
-private static void requireTemporaryFolder() {
+  private static void requireTemporaryFolder() {
     try {
       Files.delete(Files.createTempDirectory("storage-check"));
     } catch (IOException e) {
@@ -195,5 +207,4 @@ private static void requireTemporaryFolder() {
       Thread.currentThread().interrupt();
     }
   }
-
-  }
+}

@@ -69,7 +69,7 @@ record CheckTarget(Map<String, String> given) {
   }
 
   /** Returns the key of {@code KEY=VALUE}, which must begin with the engine's prefix. */
-static String requireEngineKey(String prefix, String setting) {
+  static String requireEngineKey(String prefix, String setting) {
     int equals = setting.indexOf('=');
     if (equals < 1) {
       throw new IllegalArgumentException("--set requires KEY=VALUE");
@@ -80,10 +80,10 @@ static String requireEngineKey(String prefix, String setting) {
           "--set " + key + " would change nothing: the check uses only " + prefix + "*");
     }
     return key;
-}
+  }
 
-private static void requireUseful(String setting) {
-if (requireEngineKey(PREFIX, setting).equals(PREFIX + "url")) {
+  private static void requireUseful(String setting) {
+    if (requireEngineKey(PREFIX, setting).equals(PREFIX + "url")) {
       throw new IllegalArgumentException("Name the database with --url, not with --set");
     }
   }

@@ -24,8 +24,8 @@ final class CheckedStorageProvider implements StorageProvider {
   private final Runnable stopCheck;
 
   /** Creates the provider. {@code stopCheck} must throw once no further store may be opened. */
-CheckedStorageProvider(StoreTables tables, CheckTarget target, Runnable stopCheck) {
-this.stopCheck = stopCheck;
+  CheckedStorageProvider(StoreTables tables, CheckTarget target, Runnable stopCheck) {
+    this.stopCheck = stopCheck;
     this.tables = tables;
     this.target = target;
   }
@@ -60,10 +60,10 @@ this.stopCheck = stopCheck;
   }
 
   void requireRunning() {
-stopCheck.run();
-}
+    stopCheck.run();
+  }
 
-CheckTarget target() {
+  CheckTarget target() {
     return target;
   }
 

@@ -122,12 +122,12 @@ final class ContractKitRunner implements AutoCloseable {
   }
 
   /** Runs a test once, on an engine that provides any number of empty stores. */
-CheckResult run(Case test, EngineUnderTest engine) {
-String reason = LEFT_OUT.get(test.method());
-return reason == null ? execute(test, engine) : CheckResult.leftOut(reason);
-}
+  CheckResult run(Case test, EngineUnderTest engine) {
+    String reason = LEFT_OUT.get(test.method());
+    return reason == null ? execute(test, engine) : CheckResult.leftOut(reason);
+  }
 
-private CheckResult execute(Case test, EngineUnderTest engine) {
+  private CheckResult execute(Case test, EngineUnderTest engine) {
     CheckedContract.use(session, engine);
     List<CheckResult> results = new ArrayList<>();
     TestExecutionListener listener =

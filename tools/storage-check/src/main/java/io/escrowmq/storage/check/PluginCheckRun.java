@@ -32,7 +32,8 @@ final class PluginCheckRun {
   /** Runs the check and reports it. Returns true if it passed. */
   boolean run() {
     return supervisor.delayingShutdown(() -> {
-      try (OutputCapture output = OutputCapture.begin(); ContractKitRunner kit = new ContractKitRunner()) {
+      try (OutputCapture output = OutputCapture.begin();
+          ContractKitRunner kit = new ContractKitRunner()) {
         return run(kit, output);
       }
     });
@@ -50,10 +51,14 @@ final class PluginCheckRun {
       Set<Mishap> survived = probe(engine);
       report.fact("survives", survived.isEmpty() ? "nothing" : CheckRun.survives(survived));
       for (String suite : plan.suites()) {
-        supervisor.runSuite(suite, cases, test -> {
-          engine.deleteStores();
-          return kit.run(test, engine);
-        }, output);
+        supervisor.runSuite(
+            suite,
+            cases,
+            test -> {
+              engine.deleteStores();
+              return kit.run(test, engine);
+            },
+            output);
       }
     });
     String state = cleanUp(engine);

@@ -19,9 +19,15 @@ record PluginTarget(StorageProvider engine, ScratchStores stores, Map<String, St
    */
   static PluginTarget of(String id, List<String> settings) {
     StorageProvider engine = RoutingStorageProvider.engine(id);
-    ScratchStores stores = engine.scratchStores().orElseThrow(() -> new IllegalArgumentException(
-        "The engine " + id + " cannot be checked, because it has no temporary stores. Name jdbc, or"
-        + " a plug-in that implements StorageProvider.scratchStores"));
+    ScratchStores stores =
+        engine
+            .scratchStores()
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "The engine "
+                        + id
+                        + " cannot be checked, because it has no temporary stores. Name jdbc, or"
+                        + " a plug-in that implements StorageProvider.scratchStores"));
     settings.forEach(setting -> CheckTarget.requireEngineKey("storage." + id + ".", setting));
     StorageSettings given = StoreOption.location("--storage", id, settings).settings();
     engine.check(given);
@@ -33,7 +39,8 @@ record PluginTarget(StorageProvider engine, ScratchStores stores, Map<String, St
     String masked = text;
     for (StorageOption option : engine.options()) {
       String value = options.getOrDefault(option.key(), "");
-      if (option.kind() == StorageOption.Kind.SECRET && value.length() >= CheckTarget.MIN_MASKED_LENGTH) {
+      if (option.kind() == StorageOption.Kind.SECRET
+          && value.length() >= CheckTarget.MIN_MASKED_LENGTH) {
         masked = masked.replace(value, "...");
       }
     }

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Opens the installed engine that an option names. The child processes of the contract kit find only providers on the class path, and reach a plug-in through this provider.
+ * Opens the installed engine that an option names. The child processes of the contract kit find
+ * only providers on the class path, and reach a plug-in through this provider.
  */
 public final class RoutingStorageProvider implements StorageProvider {
 
@@ -18,8 +19,12 @@ public final class RoutingStorageProvider implements StorageProvider {
   static final String ENGINE = "storage-check-engine";
 
   static StorageProvider engine(String id) {
-    return ProviderRegistry.installed().engines().stream().filter(engine -> engine.id().equals(id)).findFirst()
-        .orElseThrow(() -> new IllegalArgumentException(OwnCommand.in("There is no engine '" + id + "'; see ./mq plugin list")));
+    return ProviderRegistry.installed().engines().stream()
+        .filter(engine -> engine.id().equals(id))
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                OwnCommand.in("There is no engine '" + id + "'; see ./mq plugin list")));
   }
 
   @Override

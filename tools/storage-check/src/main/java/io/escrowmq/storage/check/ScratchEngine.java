@@ -16,10 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 
-/** Presents a plug-in's engine to the contract kit, with a temporary store for each directory that a test uses. Thread-safe. */
+/**
+ * Presents a plug-in's engine to the contract kit, with a temporary store for each directory that a
+ * test uses. Thread-safe.
+ */
 final class ScratchEngine implements EngineUnderTest {
 
-  private static final String INTERNALS = "about the engine's internals, which only its own tests know";
+  private static final String INTERNALS =
+      "about the engine's internals, which only its own tests know";
 
   private final PluginTarget target;
   private final String namePrefix;
@@ -38,7 +42,10 @@ final class ScratchEngine implements EngineUnderTest {
     this.supervisor = supervisor;
   }
 
-  /** Opens a store to learn the features that the tests verify. Returns the failures that a durable write survives. */
+  /**
+   * Opens a store to learn the features that the tests verify. Returns the failures that a durable
+   * write survives.
+   */
   Set<Mishap> probe(Path directory) {
     StorageSettings settings = StorageSettings.defaults(directory).withOptions(options(directory));
     try (Storage storage = provider().open(settings, StorageContext.system())) {
@@ -80,43 +87,43 @@ final class ScratchEngine implements EngineUnderTest {
     return new ScratchStore(name, options);
   }
 
-@Override
-public boolean persistent() {
-return persistent;
-}
+  @Override
+  public boolean persistent() {
+    return persistent;
+  }
 
-@Override
-public boolean snapshots() {
-return snapshots;
-}
+  @Override
+  public boolean snapshots() {
+    return snapshots;
+  }
 
-@Override
-public boolean seesTimePass() {
-return retentionClock;
-}
+  @Override
+  public boolean seesTimePass() {
+    return retentionClock;
+  }
 
-@Override
-public long retentionSlackBytes() {
-return target.stores().retentionSlackBytes();
-}
+  @Override
+  public long retentionSlackBytes() {
+    return target.stores().retentionSlackBytes();
+  }
 
-@Override
-public boolean detectsUseAfterClose() {
-return Assumptions.abort(INTERNALS);
-}
+  @Override
+  public boolean detectsUseAfterClose() {
+    return Assumptions.abort(INTERNALS);
+  }
 
-@Override
-public boolean watchesDisk() {
-return Assumptions.abort(INTERNALS);
-}
+  @Override
+  public boolean watchesDisk() {
+    return Assumptions.abort(INTERNALS);
+  }
 
-@Override
-public boolean writesThroughDisk() {
-return Assumptions.abort(INTERNALS);
-}
+  @Override
+  public boolean writesThroughDisk() {
+    return Assumptions.abort(INTERNALS);
+  }
 
-@Override
-public List<Path> logFiles(Path directory) {
-return Assumptions.abort(INTERNALS);
-}
+  @Override
+  public List<Path> logFiles(Path directory) {
+    return Assumptions.abort(INTERNALS);
+  }
 }

@@ -16,13 +16,16 @@ final class SuiteNames implements Iterable<String> {
 
   static List<String> all() {
     return Stream.concat(ofKit().stream(), Stream.of(RATES)).toList();
-}
+  }
 
-static List<String> ofKit() {
-return Stream.of(WholeContract.class.getDeclaredClasses()).map(Class::getSimpleName).sorted().toList();
-}
+  static List<String> ofKit() {
+    return Stream.of(WholeContract.class.getDeclaredClasses())
+        .map(Class::getSimpleName)
+        .sorted()
+        .toList();
+  }
 
-/**
+  /**
    * Returns the suites that two case-insensitive lists of names select.
    *
    * @param only empty for all suites

@@ -10,10 +10,14 @@ import picocli.CommandLine.Option;
 /** The options for the database to check and its credentials. */
 final class TargetOptions {
 
-  @Option(names = "--storage", paramLabel = "TYPE", description = "The engine: jdbc (default), which needs --url, or the engine of a plug-in.")
-private String engine = JdbcStorageProvider.ID;
+  @Option(
+      names = "--storage",
+      paramLabel = "TYPE",
+      description = "The engine: jdbc (default), which needs --url, or the engine of a plug-in.")
+  private String engine = JdbcStorageProvider.ID;
 
-@Option(names = "--url",
+  @Option(
+      names = "--url",
       paramLabel = "URL",
       description =
           "The empty schema: jdbc:postgresql://HOST:PORT/DATABASE?currentSchema=SCHEMA, or the"
@@ -38,19 +42,19 @@ private String engine = JdbcStorageProvider.ID;
   private List<String> settings = List.of();
 
   boolean namesPlugin() {
-return !engine.equals(JdbcStorageProvider.ID);
-}
+    return !engine.equals(JdbcStorageProvider.ID);
+  }
 
-/** Returns the target, or fails like {@link PluginTarget#of}. */
-PluginTarget pluginTarget() {
-return PluginTarget.of(engine, settings);
-}
+  /** Returns the target, or fails like {@link PluginTarget#of}. */
+  PluginTarget pluginTarget() {
+    return PluginTarget.of(engine, settings);
+  }
 
-/** Returns the target, or fails like {@link CheckTarget#of}. */
+  /** Returns the target, or fails like {@link CheckTarget#of}. */
   CheckTarget target() {
-if (url == null) {
-throw new IllegalArgumentException("Missing required option: '--url=URL'");
-}
+    if (url == null) {
+      throw new IllegalArgumentException("Missing required option: '--url=URL'");
+    }
     List<String> all = new ArrayList<>(settings);
     if (user != null) {
       all.add(CheckTarget.PREFIX + "username=" + user);

@@ -54,17 +54,18 @@ final class OptionsTest {
   }
 
   @Test
-void theOptionsMustFitTheEngine() {
-assertRefused("Missing required option: '--url");
-assertRefused("no engine 'absent'", "--storage", "absent");
-assertRefused("has no temporary stores", "--storage", "memory");
-assertRefused("--url applies only to jdbc", "--storage", "ledger", "--url", URL);
-assertRefused("no suite 'Rates'", "--storage", "ledger", "--only", "Rates");
-assertRefused("would change nothing", "--storage", "ledger", "--set", "storage.jdbc.username=a");
-}
+  void theOptionsMustFitTheEngine() {
+    assertRefused("Missing required option: '--url");
+    assertRefused("no engine 'absent'", "--storage", "absent");
+    assertRefused("has no temporary stores", "--storage", "memory");
+    assertRefused("--url applies only to jdbc", "--storage", "ledger", "--url", URL);
+    assertRefused("no suite 'Rates'", "--storage", "ledger", "--only", "Rates");
+    assertRefused(
+        "would change nothing", "--storage", "ledger", "--set", "storage.jdbc.username=a");
+  }
 
-@Test
-void suitesAndTimesAreKnownOnes() {
+  @Test
+  void suitesAndTimesAreKnownOnes() {
     assertRefused("no suite 'Holds'", "--url", URL, "--only", "Holds");
     assertRefused("leave no suite", "--url", URL, "--only", "hold", "--skip", "HOLD");
     assertRefused("--time-limit: '5' has no unit", "--url", URL, "--time-limit", "5");

@@ -39,12 +39,21 @@ public final class PluginCheckRunTest {
   void aFailureIsReportedWithoutTheSecret() {
     Run run = check("wrong-horse");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(reports.resolve("report.txt")).content().contains("unknown token ...", "Correct the token.", "NOT PASSED").doesNotContain("wrong-horse");
+    assertThat(reports.resolve("report.txt"))
+        .content()
+        .contains("unknown token ...", "Correct the token.", "NOT PASSED")
+        .doesNotContain("wrong-horse");
     assertThat(database).isEmptyDirectory();
   }
 
   private Run check(String token) {
-    return Run.of(List.of("--storage=ledger", "--only=Survival", "--set=storage.ledger.database=" + database, "--set=storage.ledger.token=" + token, "--report=" + reports.resolve("report.txt")));
+    return Run.of(
+        List.of(
+            "--storage=ledger",
+            "--only=Survival",
+            "--set=storage.ledger.database=" + database,
+            "--set=storage.ledger.token=" + token,
+            "--report=" + reports.resolve("report.txt")));
   }
 
   /** Registered in {@code META-INF/services}. */
@@ -57,7 +66,8 @@ public final class PluginCheckRunTest {
 
     @Override
     public List<StorageOption> options() {
-      return List.of(StorageOption.path("database", "A folder."), StorageOption.secret("token", "A secret."));
+      return List.of(
+          StorageOption.path("database", "A folder."), StorageOption.secret("token", "A secret."));
     }
 
     @Override

@@ -32,7 +32,7 @@ final class DocumentedProtocolIT {
 
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-protocol.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
-  private static final String PACKAGE = "io.escrowmq.protocol.paper";
+  private static final String PACKAGE = "com.example.paper";
   private static final int AWAIT_TIMEOUT_SECONDS = 900;
 
   @TempDir private Path directory;

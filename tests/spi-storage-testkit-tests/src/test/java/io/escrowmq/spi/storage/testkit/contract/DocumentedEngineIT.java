@@ -22,7 +22,7 @@ class DocumentedEngineIT {
 
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-storage-engine.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
-  private static final String PACKAGE = "io.escrowmq.storage.throwaway";
+  private static final String PACKAGE = "com.example.throwaway";
   private static final int AWAIT_TIMEOUT_SECONDS = 900;
 
   @TempDir Path directory;
