@@ -17,7 +17,7 @@ import java.util.Map;
 final class FixedRateBenchmark {
 
   private static final Map<String, String> DEFAULTS =
-      Map.of("turns", "5", "latency-seconds", "10", "cold-mb", "5000");
+      Map.of("turns", "5", "latency-seconds", "10", "cold-mb", "5000", "warm-seconds", "30");
 
   /** The share of a backlog that must come from the device. */
   private static final double MIN_COLD_SHARE = 0.9;
@@ -38,7 +38,7 @@ final class FixedRateBenchmark {
 
   void emptyStore() throws Exception {
     List<ComparedServer> sides = sides();
-    runner.warmUpPaced(sides, bodyBytes, rate);
+    runner.warmUpPaced(sides, bodyBytes, rate, options.seconds("warm-seconds"));
     Duration length = options.seconds("latency-seconds");
     FixedRateReport report = new FixedRateReport(run.setup().out());
     for (int turn = 0; turn < options.number("turns"); turn++) {
@@ -57,7 +57,7 @@ final class FixedRateBenchmark {
       TopicSpec topic = runner.createTopic(side, bodyBytes, TopicSpec.Goal.THROUGHPUT);
       backlogs.add(new Backlog(topic, runner.fill(side, topic, options.bytes("cold-mb"))));
     }
-    runner.warmUpPaced(sides, bodyBytes, rate);
+    runner.warmUpPaced(sides, bodyBytes, rate, options.seconds("warm-seconds"));
     FixedRateReport report = new FixedRateReport(run.setup().out());
     for (int turn = 0; turn < options.number("turns"); turn++) {
       for (int i = 0; i < sides.size(); i++) {

@@ -2,7 +2,6 @@ package io.escrowmq.benchmarks.speed;
 
 import static io.escrowmq.benchmarks.harness.BenchmarkSetup.format;
 
-import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.speed.LatencyTimeline.Second;
 import java.io.PrintStream;
 import java.time.ZoneId;
@@ -33,6 +32,7 @@ final class FixedRateReport {
           new Column("disk max", turn -> LatencyResult.millis(turn.sends().disk(), 100)),
           new Column("sleep max", turn -> LatencyResult.millis(turn.sends().sleep(), 100)),
           new Column("% of core", turn -> turn.sends().measurement().serverCorePercent()),
+          new Column("of it JIT", turn -> turn.sends().measurement().compilerCorePercent()),
           new Column("B written", turn -> turn.sends().measurement().writtenPerMessage()),
           new Column("read/s", Turn::readPerSecond),
           new Column("read B/B", Turn::coldShare));
@@ -70,12 +70,17 @@ final class FixedRateReport {
     ResultTable medians = table("median of the turns, latency in ms");
     ResultTable ranges = table("");
     turnsBySide.forEach((side, turns) -> {
-      medians.add(side, row(turns, RoundResults::median));
+      medians.add(side, row(turns, FixedRateReport::median));
       ranges.add(side + ": lowest", row(turns, Collections::min));
       ranges.add(side + ": highest", row(turns, Collections::max));
     });
     out.print(format("%n%s%n%s%s", title, medians, ranges.rows()));
     turnsBySide.forEach(this::printTotals);
+  }
+
+  private static double median(List<Double> figures) {
+    List<Double> sorted = figures.stream().sorted().toList();
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 
   private static ResultTable table(String title) {

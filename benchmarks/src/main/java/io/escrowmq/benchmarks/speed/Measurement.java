@@ -21,6 +21,11 @@ record Measurement(long messages, long nanos, ResourceUsage usage) {
     return 100.0 * usage.serverNanos() / nanos;
   }
 
+  /** Returns the part of {@link #serverCorePercent} that the JIT compilers used. */
+  double compilerCorePercent() {
+    return 100.0 * usage.compilerNanos() / nanos;
+  }
+
   Measurement plus(Measurement other) {
     return new Measurement(messages + other.messages, nanos + other.nanos, usage.plus(other.usage));
   }

@@ -29,6 +29,7 @@ final class MeasurementRunner {
   private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
   private static final Duration NO_TIME_LIMIT = Duration.ofDays(1);
   private static final double MAX_WARM_COMPILER_SHARE = 0.1;
+  private static final int PACED_WARM_UP_TURNS = 3;
   private static final int FILLER_BODY_BYTES = 8_192;
 
   /**
@@ -117,11 +118,22 @@ final class MeasurementRunner {
    * another load has already warmed the server up.
    */
   void warmUpPaced(List<ComparedServer> sides, int bodyBytes, double rate) throws Exception {
+    warmUpPaced(sides, bodyBytes, rate, options.seconds("warm-seconds"));
+  }
+
+  /**
+   * Warms up for the given time. There are several turns, because the first read-back and a new
+   * topic invalidate compiled code.
+   */
+  void warmUpPaced(List<ComparedServer> sides, int bodyBytes, double rate, Duration time)
+      throws Exception {
     for (ComparedServer side : sides) {
       boolean warm = warmUps.stream().anyMatch(warmUp -> warmUp.broker().equals(side.broker()));
-      Duration length = options.seconds("warm-seconds").dividedBy(warm ? 2 : 1);
+      Duration length = time.dividedBy(warm ? 2 : 1);
       if (warmUps.add(new WarmUp(side.broker(), "paced")) && length.isPositive()) {
-        var _ = pacedTurn(side, bodyBytes, rate, length);
+        for (int turn = 0; turn < PACED_WARM_UP_TURNS; turn++) {
+          var _ = pacedTurn(side, bodyBytes, rate, length.dividedBy(PACED_WARM_UP_TURNS));
+        }
       }
       fillLog(side);
     }
@@ -272,6 +284,8 @@ final class MeasurementRunner {
    */
   private long leadIn(MessageSender sender, double rate) throws Exception {
     sender.sendAndWait();
+    // Otherwise the objects of earlier turns would be collected during the measurement.
+    System.gc();
     flush();
     return 1
         + new OpenLoopLoad(sender)

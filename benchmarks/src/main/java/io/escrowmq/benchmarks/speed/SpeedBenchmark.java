@@ -43,7 +43,7 @@ public final class SpeedBenchmark {
         --mosquitto FILE     light: the Mosquitto program as a further side
         --turns N            turns of each side in a measurement (default 3; empty, cold: 5)
         --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4; empty: 10)
-        --warm-seconds N     warm-up of each server process for each kind of load (default 10; longer while the JIT compiler is busy)
+        --warm-seconds N     warm-up of each server process for each kind of load (default 10, longer while the JIT compiler is busy; empty, cold: 30)
         --sizes N,M          body sizes in bytes of send (default 100,1024,8192) and replicas (100,1024); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
         --rate N             empty, cold: messages per second (default 10000)
