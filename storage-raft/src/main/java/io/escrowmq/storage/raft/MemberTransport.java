@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.storage.raft.library.RequestBufferPool;
 import com.alipay.remoting.config.BoltServerOption;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -61,7 +62,8 @@ final class MemberTransport implements AutoCloseable {
   private final RpcClient client;
   private final ExecutorService requestExecutor;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final UnorderedAppendProcessor appends = new UnorderedAppendProcessor();
+  private final RequestBufferPool buffers = new RequestBufferPool();
+  private final UnorderedAppendProcessor appends = new UnorderedAppendProcessor(buffers);
   private @Nullable BoltRpcServer server;
 
   /** Handles the requests of other members. May block. */
@@ -91,7 +93,7 @@ final class MemberTransport implements AutoCloseable {
       next.getServer()
           .option(
               BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
-              new MemberChannelHandlers(authentication.map(method -> method::accepting)));
+              new MemberChannelHandlers(authentication.map(method -> method::accepting), buffers));
       addProcessors(next, callHandler);
       try {
         if (next.init(null)) {

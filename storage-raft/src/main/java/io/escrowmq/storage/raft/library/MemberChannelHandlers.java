@@ -33,10 +33,12 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
   private static final int MIN_READ_BYTES = 2048;
 
   private final Optional<Supplier<List<ChannelHandler>>> authentication;
+private final RequestBufferPool buffers;
 
   /** Creates the setup. The supplier is called for each connection, and returns new handlers. */
-  public MemberChannelHandlers(Optional<Supplier<List<ChannelHandler>>> authentication) {
+  public MemberChannelHandlers(Optional<Supplier<List<ChannelHandler>>> authentication, RequestBufferPool buffers) {
     this.authentication = authentication;
+this.buffers = buffers;
   }
 
   @Override
@@ -49,7 +51,7 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
     return List.of(new BufferSettings());
   }
 
-  private static final class BufferSettings extends ChannelInitializer<Channel> {
+  private final class BufferSettings extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
       channel
@@ -59,9 +61,8 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
               new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
       AbstractBatchDecoder decoder = channel.pipeline().get(AbstractBatchDecoder.class);
       if (decoder != null) {
-        // Joins the parts of a request without copying. The default cumulator copies them into a
-        // buffer that grows in steps.
-        decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR::cumulate);
+channel.pipeline().replace(decoder, "decoder", new AppendEntriesDecoder(buffers));
+channel.pipeline().addAfter("encoder", null, new AppendEntriesEncoder());
       }
     }
   }

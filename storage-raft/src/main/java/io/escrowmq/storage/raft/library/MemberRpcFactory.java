@@ -32,23 +32,21 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
   private static final Map<String, String> LOGGING_PROPERTIES =
       Map.of("sofa.middleware.log.disable", "true", "sofa.middleware.log.internal.level", "ERROR");
 
+  /**
+   * The size of JRaft's pools of send buffers, which are turned off. Each of up to 100 threads has
+   * its own pool, and with large entries the pools occupy hundreds of megabytes of a leader's heap.
+   */
+  private static final String POOL_SIZE_PROPERTY = "jraft.recyclers.maxCapacityPerThread";
+
   /** Called once by JRaft. */
   public MemberRpcFactory() {
     System.setProperty(OLD_GENCODE_PROPERTY, "true");
+    System.setProperty(POOL_SIZE_PROPERTY, "0");
     LOGGING_PROPERTIES.forEach(System::setProperty);
     SerializerManager.addSerializer(SerializerManager.Hessian2, new RefusingSerializer());
     CustomSerializerManager.registerCustomSerializer(
         CallMessage.class.getName(), new CallMessage.Serializer());
     InlineResponseProcessor.register();
-  }
-
-  @Override
-  public void registerProtobufSerializer(String className, Object... arguments) {
-    if (className.equals(AppendEntriesRequest.class.getName())) {
-      CustomSerializerManager.registerCustomSerializer(className, new AppendEntriesSerializer());
-    } else {
-      super.registerProtobufSerializer(className, arguments);
-    }
   }
 
   @Override
@@ -68,7 +66,7 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
             .option(
                 BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
                 new MemberChannelHandlers(
-                    member.authentication().map(method -> method::connecting)));
+                    member.authentication().map(method -> method::connecting), new RequestBufferPool()));
       }
     };
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.library;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.remoting.LifeCycleException;
 import com.alipay.remoting.rpc.exception.InvokeTimeoutException;
 import com.alipay.sofa.jraft.ReplicatorGroup;
@@ -48,6 +49,9 @@ final class NonBlockingRpcClient implements RpcClient {
    */
   private static final long RECONNECT_AFTER_NANOS = Duration.ofSeconds(4).toNanos();
 
+  /** For less data, a copy is cheaper than {@link OutgoingEntries}. */
+  private static final int MIN_SEPARATE_BYTES = 16 << 10;
+
   private final RpcClient client;
   private final TimeSource clock;
   private volatile RpcOptions options = new RpcOptions();
@@ -90,8 +94,7 @@ final class NonBlockingRpcClient implements RpcClient {
     if (MemberOptions.refuses(options, endpoint.toString())) {
       fail(callback, new RemotingException("member " + endpoint + " is refused for its version"));
     } else if (client.checkConnection(endpoint)) {
-      client.invokeAsync(
-          endpoint, marked, context, trackingResponses(endpoint, callback), effectiveTimeoutMs);
+      send(endpoint, marked, context, trackingResponses(endpoint, callback), effectiveTimeoutMs);
     } else {
       var _ =
           Thread.ofVirtual()
@@ -99,6 +102,19 @@ final class NonBlockingRpcClient implements RpcClient {
               .start(
                   () -> connectAndInvoke(endpoint, marked, context, callback, effectiveTimeoutMs));
     }
+  }
+
+  /** Sends a request, and passes its entries separately to the {@link AppendEntriesEncoder}. */
+  private void send(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback, long timeoutMs)
+      throws InterruptedException, RemotingException {
+    if (context != null || !(request instanceof AppendEntriesRequest append) || append.getData().size() < MIN_SEPARATE_BYTES) {
+      client.invokeAsync(endpoint, request, context, callback, timeoutMs);
+      return;
+    }
+    OutgoingEntries entries = new OutgoingEntries(append.getData());
+    InvokeContext withEntries = new InvokeContext();
+    withEntries.put(OutgoingEntries.CONTEXT_KEY, entries);
+    client.invokeAsync(endpoint, append.toBuilder().clearData().build(), withEntries, entries.revokingBefore(callback), timeoutMs);
   }
 
   private InvokeCallback trackingResponses(Endpoint endpoint, InvokeCallback callback) {

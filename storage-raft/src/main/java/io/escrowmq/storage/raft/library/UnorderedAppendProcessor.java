@@ -16,14 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnorderedAppendProcessor extends AppendEntriesRequestProcessor {
 
+  private final RequestBufferPool buffers;
+
   /** Handles each leader's requests on a dedicated thread, until {@link #destroy}. */
-  public UnorderedAppendProcessor() {
+  public UnorderedAppendProcessor(RequestBufferPool buffers) {
     super(null);
+this.buffers = buffers;
   }
 
   @Override
   public @Nullable Message processRequest0(
       RaftServerService member, AppendEntriesRequest request, RpcRequestClosure answer) {
-    return member.handleAppendEntriesRequest(request, answer);
+    Message response = member.handleAppendEntriesRequest(request, answer);
+buffers.release(request); // the node has copied the entries, even if it responds later
+return response;
   }
 }

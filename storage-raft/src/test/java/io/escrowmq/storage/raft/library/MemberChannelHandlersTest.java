@@ -14,7 +14,7 @@ final class MemberChannelHandlersTest {
   @Test
   void aConnectionStaysWritableWhileTheLargestChunkIsQueued() {
     EmbeddedChannel channel = new EmbeddedChannel();
-    new MemberChannelHandlers(Optional.empty())
+    new MemberChannelHandlers(Optional.empty(), new RequestBufferPool())
         .backChannelHandlers()
         .forEach(channel.pipeline()::addLast);
     var _ = channel.write(Unpooled.wrappedBuffer(new byte[LogChunk.MAX_BYTES]));

@@ -44,7 +44,7 @@ final class UnorderedAppendProcessorTest {
 
   @Test
   void anAnswerWaitsForNoOtherOne() {
-    UnorderedAppendProcessor answers = new UnorderedAppendProcessor();
+    UnorderedAppendProcessor answers = new UnorderedAppendProcessor(new RequestBufferPool());
     Leader leader = new Leader(heard);
     answers.processRequest0(member, REQUEST, closure(leader));
     answers.processRequest0(member, REQUEST, closure(leader));
