@@ -231,6 +231,8 @@ public final class ReplicaEngine implements AutoCloseable {
 
   @Override
   public void close() {
-    runtime.close();
+    try (ReplicaLog _ = log) {
+      runtime.close();
+    }
   }
 }

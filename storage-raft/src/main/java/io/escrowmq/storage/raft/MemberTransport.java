@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft;
 
-import io.escrowmq.storage.raft.library.RequestBufferPool;
 import com.alipay.remoting.config.BoltServerOption;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -25,6 +24,7 @@ import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberChannelHandlers;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberTls;
+import io.escrowmq.storage.raft.library.RequestBufferPool;
 import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -53,7 +53,9 @@ final class RaftNodeLifecycle {
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
     Disk logDisk =
-        CommitLogStorageProvider.usesDirectIo(settings.store()) ? new DirectIoDisk() : Disk.real();
+        CommitLogStorageProvider.usesDirectIo(settings.store())
+            ? DirectIoDisk.forAllWrites()
+            : DirectIoDisk.forLargeWrites();
     options.setServiceFactory(new MemberServiceFactory(logDisk, syncs));
     RaftOptions raft = options.getRaftOptions();
     raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);

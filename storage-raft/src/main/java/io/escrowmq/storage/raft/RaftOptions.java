@@ -113,7 +113,27 @@ record RaftOptions(
   static final List<StorageOption> ALL =
       Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream())
           .filter(option -> !option.key().equals(SPARE_BYTES))
+          .map(RaftOptions::describedForMembers)
           .toList();
+
+  /** Adds to the description of a commitlog option how a member differs from a single server. */
+  private static StorageOption describedForMembers(StorageOption option) {
+    String difference =
+        switch (option.key()) {
+          case "direct-io" ->
+              " Large writes to the Raft log and to a follower's log bypass the page cache with either value.";
+          case "group-bytes" -> " A replicated group has at most 2 MB.";
+          default -> "";
+        };
+    return new StorageOption(
+        option.setting(),
+        option.key(),
+        option.kind(),
+        option.standard(),
+        option.unset(),
+        option.meaning() + difference,
+        option.choices());
+  }
 
   /**
    * Returns the commitlog's definition of an option that both engines use. Such an option is read

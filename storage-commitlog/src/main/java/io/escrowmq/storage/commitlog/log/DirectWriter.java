@@ -23,6 +23,9 @@ public final class DirectWriter implements AutoCloseable {
     FileChannel open(Path file) throws IOException;
   }
 
+  /** From this size on, a replica writes data that no consumer reads past the page cache. */
+  public static final int LARGE_WRITE_BYTES = 128 << 10;
+
   private static final int BLOCK_BYTES = TailCache.BLOCK_BYTES;
 
   private final TailCache cache;
@@ -60,6 +63,21 @@ public final class DirectWriter implements AutoCloseable {
     }
   }
 
+  /** Returns whether an existing file allows direct I/O in blocks of 4 KiB. */
+  public static boolean supports(Path file) {
+    try (FileChannel probed = openDirect(file)) {
+      readBlock(probed);
+      return true;
+    } catch (IOException | UnsupportedOperationException refused) {
+      return false;
+    }
+  }
+
+  private static void readBlock(FileChannel file) throws IOException {
+    ByteBuffer block = ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+    int _ = file.read(block.limit(BLOCK_BYTES), 0);
+  }
+
   TailCache cache() {
     return cache;
   }
@@ -75,8 +93,7 @@ public final class DirectWriter implements AutoCloseable {
       return;
     }
     try (FileChannel probed = opener.open(segment.path())) {
-      ByteBuffer block = ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
-      int _ = probed.read(block.limit(BLOCK_BYTES), 0);
+      readBlock(probed);
     } catch (IOException | UnsupportedOperationException e) {
       throw StorageException.fatal(
           "direct-io is on, but the file system of %s refuses direct I/O in blocks of 4 KB: %s"

@@ -61,6 +61,10 @@ public final class LogSegment {
     return header.base() + SegmentHeader.BYTES;
   }
 
+  SegmentAccess access() {
+    return access;
+  }
+
   public Path path() {
     return path;
   }

@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,13 +15,14 @@ import java.util.Optional;
  * <p>The end of the log is always the end of a frame: the header of a new segment is not counted
  * until the segment has a frame. Confined to one thread.
  */
-public final class ReplicaLog {
+public final class ReplicaLog implements AutoCloseable {
 
   private final LogSegments segments;
   private final SegmentPreallocator preallocator;
   private final LogDevice device;
   private final NextSegmentPacer pacer;
   private final long maxUnsyncedBytes;
+  private final FollowerWriter followerWriter = new FollowerWriter();
 
   /**
    * Creates a log that continues at the end of the device's log.
@@ -107,8 +109,10 @@ public final class ReplicaLog {
   /**
    * Writes the frames at a position and skips those that the log already has. Syncs only if too
    * many bytes are unsynced. Returns the position after the frames.
+   *
+   * @param following whether another member created the frames, and serves their consumers
    */
-  public long write(ByteBuffer frames, long position) throws IOException {
+  public long write(ByteBuffer frames, long position, boolean following) throws IOException {
     long written = device.written();
     int[] start = {frames.limit()};
     long[] first = {position};
@@ -128,7 +132,13 @@ public final class ReplicaLog {
       }
       LogSegment segment =
           segments.at(position).orElseThrow(() -> mismatch("there is no segment", position));
-      device.write(segment, frames.duplicate().position(start[0]), first[0], end);
+      ByteBuffer unwritten = frames.duplicate().position(start[0]);
+      if (following) {
+        followerWriter.writeIfLarge(segment, unwritten, first[0]);
+      } else {
+        followerWriter.close();
+      }
+      device.write(segment, unwritten, first[0], end);
       if (end - device.durable() > maxUnsyncedBytes) {
         device.forceWritten();
       }
@@ -143,6 +153,15 @@ public final class ReplicaLog {
   public void prepareNextSegment() {
     long end = device.written();
     segments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));
+  }
+
+  @Override
+  public void close() {
+    try {
+      followerWriter.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot close the log's last segment", e);
+    }
   }
 
   /** Visits each frame of a buffer. */

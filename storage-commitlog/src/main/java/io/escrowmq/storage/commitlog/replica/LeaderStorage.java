@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.ReplicaEngine;
 import java.util.Map;
 import java.util.Optional;
@@ -203,6 +204,11 @@ final class LeaderStorage extends AssembledStorage {
     @Override
     public Optional<RetentionClock> clock() {
       return open().clock();
+    }
+
+    @Override
+    public Optional<StallLog> stalls() {
+      return maintenance.stalls();
     }
 
     @Override

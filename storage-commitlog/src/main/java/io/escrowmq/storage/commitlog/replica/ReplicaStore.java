@@ -410,7 +410,7 @@ public final class ReplicaStore implements AutoCloseable {
             if (decoded) {
               frames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
             }
-            position = log.write(bytes.bytes(), position);
+            position = log.write(bytes.bytes(), position, decoded);
           }
         }
       }

@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.replica;
 
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.log.LogOutput;
@@ -37,11 +38,21 @@ final class ReplicatingOutput implements LogOutput {
    */
   private static final int MIN_PIPELINED_BYTES = 128 << 10;
 
+  /**
+   * Limits a larger {@code group-bytes}, because many groups can be on their way to a slow
+   * follower. With its headers, such a group fits into 2 MiB of heap regions or of a socket buffer.
+   */
+  private static final int MAX_GROUP_BYTES = (2 << 20) - 1024;
+
   private final FrameRingBuffer<?> frameRingBuffer;
   private final LogChunkBuilder chunks;
   private final LogDevice device;
   private final ArrayDeque<LogWriter.WriteRequest> queue = new ArrayDeque<>();
   private final int groupBytes;
+
+  /** The start times of the proposals in flight, oldest first. */
+  private final ArrayDeque<Long> proposedNanos = new ArrayDeque<>();
+
   private volatile long committedPosition;
   private volatile int inFlight;
   private volatile @Nullable Leadership leadership;
@@ -60,14 +71,14 @@ final class ReplicatingOutput implements LogOutput {
     this.frameRingBuffer = frameRingBuffer;
     this.chunks = new LogChunkBuilder(frameRingBuffer.view());
     this.device = device;
-    this.groupBytes = groupBytes;
+    this.groupBytes = Math.min(groupBytes, MAX_GROUP_BYTES);
     this.committedPosition = device.written();
   }
 
   /** Starts leading at the end of the log, and proposes an empty chunk. */
   void lead(Leadership begun, long storeId) {
     lastEpoch = begun.epoch();
-    setInFlight(0);
+    clearInFlight();
     lostFromPosition = Long.MAX_VALUE;
     proposed = committedPosition;
     chunks.begin(storeId, begun.epoch(), committedPosition);
@@ -81,7 +92,7 @@ final class ReplicatingOutput implements LogOutput {
    */
   long stepDown() {
     leadership = null;
-    setInFlight(0);
+    clearInFlight();
     wake();
     return Math.min(lostFromPosition, proposed);
   }
@@ -134,7 +145,8 @@ final class ReplicatingOutput implements LogOutput {
     }
     committedPosition = end;
     if (own && inFlight > 0) {
-      setInFlight(inFlight - 1);
+      device.stalls().end(StallCause.REPLICATION, proposedNanos.remove());
+      inFlight = proposedNanos.size();
     }
   }
 
@@ -253,7 +265,7 @@ final class ReplicatingOutput implements LogOutput {
   private List<LogWriter.WriteRequest> nextGroup() {
     List<LogWriter.WriteRequest> group = new ArrayList<>();
     long bytes = 0;
-    while (!queue.isEmpty() && bytes < groupBytes) {
+    while (!queue.isEmpty() && (bytes == 0 || bytes + queue.element().length() <= groupBytes)) {
       bytes += queue.element().length();
       group.add(queue.remove());
     }
@@ -265,7 +277,8 @@ final class ReplicatingOutput implements LogOutput {
     if (now == null) {
       return;
     }
-    setInFlight(inFlight + 1);
+    proposedNanos.add(device.stalls().start());
+    inFlight = proposedNanos.size();
     proposed = chunk.to();
     var _ =
         now.logConsensus()
@@ -277,12 +290,9 @@ final class ReplicatingOutput implements LogOutput {
             });
   }
 
-  /**
-   * Sets the number of proposals in flight. Only the engine thread changes the number, so updates
-   * need not be atomic.
-   */
-  private void setInFlight(int count) {
-    inFlight = count;
+  private void clearInFlight() {
+    proposedNanos.clear();
+    inFlight = 0;
   }
 
   private void onProposalFailed(Leadership proposer, LogChunk chunk, Throwable failure) {

@@ -68,13 +68,13 @@ class ReplicaLogTest {
     assertThat(segments.storeId()).isEqualTo(STORE_ID);
     assertThat(segments.last().end()).isEqualTo(AGREED_SEGMENT_BYTES);
 
-    long end = log.write(frame(first, 1000), first);
+    long end = log.write(frame(first, 1000), first, true);
     assertThat(log.end()).isEqualTo(end);
     assertThat(log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES)).as("it is there").isEqualTo(first);
-    assertThat(log.write(frame(first, 1000), first)).as("so is the frame").isEqualTo(end);
+    assertThat(log.write(frame(first, 1000), first, true)).as("so is the frame").isEqualTo(end);
     assertThatThrownBy(() -> log.begin(STORE_ID, 0, OWN_SEGMENT_BYTES))
         .isInstanceOf(StorageException.Corrupt.class);
-    assertThatThrownBy(() -> log.write(frame(end + 64, 1000), end + 64))
+    assertThatThrownBy(() -> log.write(frame(end + 64, 1000), end + 64, true))
         .isInstanceOf(StorageException.Corrupt.class);
   }
 
@@ -82,7 +82,7 @@ class ReplicaLogTest {
   void littleIsWrittenWithoutASync() throws IOException {
     long position = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
     while (position < AGREED_SEGMENT_BYTES - 20_000) {
-      position = log.write(frame(position, 10_000), position);
+      position = log.write(frame(position, 10_000), position, true);
       assertThat(device.written() - device.durable()).isLessThanOrEqualTo(MAX_UNSYNCED_BYTES);
     }
     assertThat(device.syncs()).isBetween(2L, 5L);
@@ -92,7 +92,7 @@ class ReplicaLogTest {
   void theFirstSyncNeedsNoRoom() throws IOException {
     long position = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
     disk.fullAfter(0);
-    long end = log.write(frame(position, 1000), position);
+    long end = log.write(frame(position, 1000), position, true);
     device.force();
     assertThat(device.failure()).isEmpty();
     assertThat(device.durable()).isEqualTo(end);

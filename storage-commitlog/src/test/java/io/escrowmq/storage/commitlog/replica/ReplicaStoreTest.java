@@ -67,6 +67,30 @@ class ReplicaStoreTest {
     }
   }
 
+  /** The writes of the followers change between direct I/O and the page cache in each round. */
+  @Test
+  void largeAndSmallChunksContinueEachOtherThroughPowerCutsAndElections() throws IOException {
+    FaultyDisk disk = new FaultyDisk(7);
+    try (ReplicaGroupFixture group =
+        new ReplicaGroupFixture(directory, List.of(Disk.real(), Disk.real(), disk))) {
+      for (int round = 1; round <= 2; round++) {
+        for (int i = 0; i < 27; i++) {
+          Message message =
+              SampleMessages.sized(RandomWorkload.ORDERS, i % 18 < 8 ? 230_000 + i : 700);
+          RandomWorkload.write(
+              group.storage(), new Mutation.Append(RandomWorkload.ORDERS, message));
+        }
+        group.compare();
+        disk.cutPower();
+        group.member(2).close();
+        disk.restorePower();
+        group.reopen(2);
+        group.elect(round % 2);
+      }
+      group.compare();
+    }
+  }
+
   @Test
   void recordBatchesAreRefusedUntilEveryMemberReadsThem() {
     Message message = SampleMessages.sized(RandomWorkload.ORDERS, 100);

@@ -18,12 +18,33 @@ public final class DirectIoDisk implements Disk {
   static final int BLOCK_BYTES = 4096;
 
   private final Disk disk = Disk.real();
+  private final boolean largeWritesOnly;
+
+  private DirectIoDisk(boolean largeWritesOnly) {
+    this.largeWritesOnly = largeWritesOnly;
+  }
+
+  /** Returns a disk that opens no file on a file system without direct I/O. */
+  public static Disk forAllWrites() {
+    return new DirectIoDisk(false);
+  }
+
+  /** Returns a disk that uses direct I/O only for large writes, and only where it is supported. */
+  public static Disk forLargeWrites() {
+    return new DirectIoDisk(true);
+  }
 
   @Override
   public DiskFile open(Path path) throws IOException {
     DiskFile cached = disk.open(path);
+    if (largeWritesOnly && !DirectWriter.supports(path)) {
+      return cached;
+    }
     try {
-      return new DirectFile(cached, DirectWriter.openDirect(path));
+      return new DirectFile(
+          cached,
+          DirectWriter.openDirect(path),
+          largeWritesOnly ? DirectWriter.LARGE_WRITE_BYTES : BLOCK_BYTES);
     } catch (IOException | UnsupportedOperationException e) {
       cached.close();
       throw new IOException(
@@ -50,12 +71,13 @@ public final class DirectIoDisk implements Disk {
     return disk.totalBytes(directory);
   }
 
-  private record DirectFile(DiskFile cached, FileChannel direct) implements DiskFile {
+  private record DirectFile(DiskFile cached, FileChannel direct, int minDirectBytes)
+      implements DiskFile {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
       long at = position;
-      while (source.hasRemaining() && isAligned(source, at)) {
+      while (source.remaining() >= minDirectBytes && isAligned(source, at)) {
         at += direct.write(source, at);
       }
       cached.write(source, at);

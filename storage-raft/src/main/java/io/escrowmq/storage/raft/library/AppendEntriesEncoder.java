@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.remoting.InvokeContext;
 import com.alipay.remoting.rpc.protocol.RpcCommandEncoder;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;

@@ -7,7 +7,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,12 +32,13 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
   private static final int MIN_READ_BYTES = 2048;
 
   private final Optional<Supplier<List<ChannelHandler>>> authentication;
-private final RequestBufferPool buffers;
+  private final RequestBufferPool buffers;
 
   /** Creates the setup. The supplier is called for each connection, and returns new handlers. */
-  public MemberChannelHandlers(Optional<Supplier<List<ChannelHandler>>> authentication, RequestBufferPool buffers) {
+  public MemberChannelHandlers(
+      Optional<Supplier<List<ChannelHandler>>> authentication, RequestBufferPool buffers) {
     this.authentication = authentication;
-this.buffers = buffers;
+    this.buffers = buffers;
   }
 
   @Override
@@ -61,8 +61,8 @@ this.buffers = buffers;
               new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
       AbstractBatchDecoder decoder = channel.pipeline().get(AbstractBatchDecoder.class);
       if (decoder != null) {
-channel.pipeline().replace(decoder, "decoder", new AppendEntriesDecoder(buffers));
-channel.pipeline().addAfter("encoder", null, new AppendEntriesEncoder());
+        channel.pipeline().replace(decoder, "decoder", new AppendEntriesDecoder(buffers));
+        channel.pipeline().addAfter("encoder", null, new AppendEntriesEncoder());
       }
     }
   }

@@ -5,7 +5,6 @@ import com.alipay.remoting.config.BoltClientOption;
 import com.alipay.remoting.serialization.SerializerManager;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.impl.BoltRaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcClient;
 import com.alipay.sofa.jraft.util.SPI;
@@ -66,7 +65,8 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
             .option(
                 BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
                 new MemberChannelHandlers(
-                    member.authentication().map(method -> method::connecting), new RequestBufferPool()));
+                    member.authentication().map(method -> method::connecting),
+                    new RequestBufferPool()));
       }
     };
   }

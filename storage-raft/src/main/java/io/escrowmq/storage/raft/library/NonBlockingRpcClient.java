@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.remoting.LifeCycleException;
 import com.alipay.remoting.rpc.exception.InvokeTimeoutException;
 import com.alipay.sofa.jraft.ReplicatorGroup;
@@ -9,6 +8,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -105,16 +105,28 @@ final class NonBlockingRpcClient implements RpcClient {
   }
 
   /** Sends a request, and passes its entries separately to the {@link AppendEntriesEncoder}. */
-  private void send(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback, long timeoutMs)
+  private void send(
+      Endpoint endpoint,
+      Object request,
+      @Nullable InvokeContext context,
+      InvokeCallback callback,
+      long timeoutMs)
       throws InterruptedException, RemotingException {
-    if (context != null || !(request instanceof AppendEntriesRequest append) || append.getData().size() < MIN_SEPARATE_BYTES) {
+    if (context != null
+        || !(request instanceof AppendEntriesRequest append)
+        || append.getData().size() < MIN_SEPARATE_BYTES) {
       client.invokeAsync(endpoint, request, context, callback, timeoutMs);
       return;
     }
     OutgoingEntries entries = new OutgoingEntries(append.getData());
     InvokeContext withEntries = new InvokeContext();
     withEntries.put(OutgoingEntries.CONTEXT_KEY, entries);
-    client.invokeAsync(endpoint, append.toBuilder().clearData().build(), withEntries, entries.revokingBefore(callback), timeoutMs);
+    client.invokeAsync(
+        endpoint,
+        append.toBuilder().clearData().build(),
+        withEntries,
+        entries.revokingBefore(callback),
+        timeoutMs);
   }
 
   private InvokeCallback trackingResponses(Endpoint endpoint, InvokeCallback callback) {

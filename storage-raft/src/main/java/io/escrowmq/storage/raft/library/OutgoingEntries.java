@@ -1,16 +1,16 @@
 package io.escrowmq.storage.raft.library;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
-import java.util.concurrent.Executor;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a leader's request, on its way from JRaft's buffer to the {@link
- * AppendEntriesEncoder}. JRaft may reuse that buffer once the request has completed, and a request can
- * time out before it is encoded. Thread-safe.
+ * AppendEntriesEncoder}. JRaft may reuse that buffer once the request has completed, and a request
+ * can time out before it is encoded. Thread-safe.
  */
 final class OutgoingEntries {
 

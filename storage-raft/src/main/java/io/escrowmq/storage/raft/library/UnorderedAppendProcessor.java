@@ -21,14 +21,14 @@ public final class UnorderedAppendProcessor extends AppendEntriesRequestProcesso
   /** Handles each leader's requests on a dedicated thread, until {@link #destroy}. */
   public UnorderedAppendProcessor(RequestBufferPool buffers) {
     super(null);
-this.buffers = buffers;
+    this.buffers = buffers;
   }
 
   @Override
   public @Nullable Message processRequest0(
       RaftServerService member, AppendEntriesRequest request, RpcRequestClosure answer) {
     Message response = member.handleAppendEntriesRequest(request, answer);
-buffers.release(request); // the node has copied the entries, even if it responds later
-return response;
+    buffers.release(request); // the node has copied the entries, even if it responds later
+    return response;
   }
 }

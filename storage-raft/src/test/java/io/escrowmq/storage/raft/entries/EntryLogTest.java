@@ -219,7 +219,12 @@ final class EntryLogTest {
   void directAndCachedWritesContinueEachOther() throws IOException {
     Random random = new Random(Seeds.seed("EntryLogTest"));
     List<byte[]> written = new ArrayList<>();
-    for (Disk disk : List.of(new DirectIoDisk(), Disk.real(), new DirectIoDisk())) {
+    for (Disk disk :
+        List.of(
+            DirectIoDisk.forAllWrites(),
+            Disk.real(),
+            DirectIoDisk.forLargeWrites(),
+            DirectIoDisk.forAllWrites())) {
       try (EntryLog log = EntryLog.open(disk, folder, 4 << 20)) {
         for (int size : new int[] {0, 4_016, 1, 1_310_640, 3_000_000, random.nextInt(9_000)}) {
           byte[] bytes = new byte[size];

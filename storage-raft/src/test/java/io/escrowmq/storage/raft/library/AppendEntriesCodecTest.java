@@ -3,7 +3,6 @@ package io.escrowmq.storage.raft.library;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.remoting.InvokeContext;
 import com.alipay.remoting.ProtocolCode;
 import com.alipay.remoting.codec.ProtocolCodeBasedEncoder;
@@ -11,6 +10,7 @@ import com.alipay.remoting.rpc.protocol.RpcProtocol;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.ByteString;
 import io.escrowmq.spi.storage.testkit.Seeds;
@@ -44,7 +44,8 @@ final class AppendEntriesCodecTest {
   void separateEntriesAreSentAsTheSameBytes() throws Exception {
     for (int size : new int[] {1, 127, 128, 16_384, 2 << 20, random.nextInt(1 << 20)}) {
       AppendEntriesRequest request = request(size);
-      assertThat(encode(command(request, new OutgoingEntries(request.getData())))).isEqualTo(encode(command(request)));
+      assertThat(encode(command(request, new OutgoingEntries(request.getData()))))
+          .isEqualTo(encode(command(request)));
     }
   }
 
@@ -109,7 +110,8 @@ final class AppendEntriesCodecTest {
   }
 
   private AppendEntriesRequest parse(AppendEntriesRequest request) throws Exception {
-    return buffers.parse(Unpooled.wrappedBuffer(request.toByteArray()), request.getSerializedSize());
+    return buffers.parse(
+        Unpooled.wrappedBuffer(request.toByteArray()), request.getSerializedSize());
   }
 
   private static List<AppendEntriesRequest> received(EmbeddedChannel channel) {
@@ -118,13 +120,24 @@ final class AppendEntriesCodecTest {
       return List.of();
     }
     List<?> commands = decoded instanceof List<?> several ? several : List.of(decoded);
-    return commands.stream().map(command -> (AppendEntriesRequest) ((RpcRequestCommand) command).getRequestObject()).toList();
+    return commands.stream()
+        .map(command -> (AppendEntriesRequest) ((RpcRequestCommand) command).getRequestObject())
+        .toList();
   }
 
   private AppendEntriesRequest request(int dataBytes) {
     byte[] data = new byte[dataBytes];
     random.nextBytes(data);
-    return AppendEntriesRequest.newBuilder().setGroupId("shard-0").setServerId("127.0.0.1:1").setPeerId("127.0.0.1:2").setTerm(3).setPrevLogTerm(2).setPrevLogIndex(7).setCommittedIndex(6).setData(ByteString.copyFrom(data)).build();
+    return AppendEntriesRequest.newBuilder()
+        .setGroupId("shard-0")
+        .setServerId("127.0.0.1:1")
+        .setPeerId("127.0.0.1:2")
+        .setTerm(3)
+        .setPrevLogTerm(2)
+        .setPrevLogIndex(7)
+        .setCommittedIndex(6)
+        .setData(ByteString.copyFrom(data))
+        .build();
   }
 
   private static RpcRequestCommand command(AppendEntriesRequest request) throws Exception {
@@ -136,14 +149,18 @@ final class AppendEntriesCodecTest {
     return command;
   }
 
-  private static RpcRequestCommand command(AppendEntriesRequest request, OutgoingEntries entries) throws Exception {
+  private static RpcRequestCommand command(AppendEntriesRequest request, OutgoingEntries entries)
+      throws Exception {
     RpcRequestCommand command = command(request.toBuilder().clearData().build());
     command.getInvokeContext().put(OutgoingEntries.CONTEXT_KEY, entries);
     return command;
   }
 
   private static byte[] encode(RpcRequestCommand command) {
-    EmbeddedChannel channel = new EmbeddedChannel(new ProtocolCodeBasedEncoder(ProtocolCode.fromBytes(RpcProtocol.PROTOCOL_CODE)), new AppendEntriesEncoder());
+    EmbeddedChannel channel =
+        new EmbeddedChannel(
+            new ProtocolCodeBasedEncoder(ProtocolCode.fromBytes(RpcProtocol.PROTOCOL_CODE)),
+            new AppendEntriesEncoder());
     channel.writeOutbound(command);
     ByteBuf encoded = channel.readOutbound();
     byte[] bytes = ByteBufUtil.getBytes(encoded);

@@ -81,6 +81,25 @@ final class GroupIT {
     }
   }
 
+  /** Large entries pass through reused buffers, and are written and read past the page cache. */
+  @Test
+  void largeEntriesInFlightReachFollowersAndAMemberThatWasAway() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      int away = (group.awaitLeader() + 1) % 3;
+      group.stop(away);
+      try (Traffic _ = new Traffic(group)) {
+        for (int i = 0; i < 12; i++) {
+          group.write(new Mutation.Append(QUEUE, SampleMessages.sized(QUEUE, 700_000 - i)));
+          if (i == 6) {
+            group.start(away);
+          }
+        }
+      }
+      group.awaitEqual();
+      assertMessages(group, 3, 12);
+    }
+  }
+
   @Test
   void othersGoOnWithoutTheLeaderWhichFollowsWhenItIsBack() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
