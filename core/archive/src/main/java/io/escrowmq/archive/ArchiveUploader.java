@@ -1,6 +1,5 @@
 package io.escrowmq.archive;
 
-import io.escrowmq.archive.UploadBacklog.PendingQueue;
 import io.escrowmq.archive.bucket.DefaultRetention;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
@@ -8,35 +7,30 @@ import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.catalog.UploadMark;
 import io.escrowmq.archive.format.BlockEntry;
-import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.ObjectBuilder;
 import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.format.ObjectName;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Uploads a topic's oldest waiting messages as one object, reads the object back, and then adds the
- * object to the catalog. A failure before the catalog write may leave an unlisted object in the
- * bucket, but the messages are uploaded again. Thread-safe; the objects of one topic must be stored
- * in order.
+ * The steps of an upload: seal an object, transfer it and read it back, and record it in the
+ * catalog. A failure before the catalog write may leave an unlisted object in the bucket, but the
+ * messages are uploaded again. Thread-safe; {@link UploadPipeline} orders the steps.
  */
 final class ArchiveUploader {
 
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveUploader.class);
-  private static final ReadLimits BLOCK = new ReadLimits(8192, ObjectBuilder.BLOCK_BYTES);
+  private static final Duration MAX_FAST_TRANSFER = Duration.ofSeconds(5);
 
   private final ArchiveContext context;
   private volatile DefaultRetention lastDefault = DefaultRetention.NONE;
@@ -53,11 +47,17 @@ final class ArchiveUploader {
    */
   private final Map<String, Double> bytesPerMessage = new ConcurrentHashMap<>();
 
+  private final Set<String> fastTopics = ConcurrentHashMap.newKeySet();
+
   /**
-   * The compressed blocks of an object. {@code rest} is the part of the topic's backlog that did
-   * not fit into the object.
+   * An object with its final name and bytes.
+   *
+   * @param before the topic's row without this object
+   * @param after the topic's row with this object
+   * @param row the object's row, still without version id and lock
    */
-  record PreparedObject(ObjectBuilder builder, List<BlockEntry> blocks, UploadBacklog rest) {}
+  @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+  record SealedObject(TopicRow before, TopicRow after, ObjectRow row, byte[] content, boolean full) {}
 
   ArchiveUploader(ArchiveContext context) {
     this.context = context;
@@ -71,28 +71,46 @@ final class ArchiveUploader {
     return !Long.valueOf(belowOffset).equals(requestedBelow.put(queue, belowOffset));
   }
 
-  boolean isDue(UploadBacklog backlog) {
+  /** Estimates the size of the backlog's objects. */
+  long estimatedBytes(UploadBacklog backlog) {
     double messageBytes =
         bytesPerMessage.getOrDefault(
             backlog.topic(), (double) backlog.queues().getFirst().firstBytes());
+    return (long) (backlog.messages() * messageBytes);
+  }
+
+  boolean isDue(UploadBacklog backlog) {
     return context.time().nowMs() - backlog.oldestStoreMs()
             >= context.options().maxWait().toMillis()
-        || backlog.messages() * messageBytes >= context.options().objectBytes()
+        || estimatedBytes(backlog) >= context.options().objectBytes()
         || backlog.queues().stream()
             .anyMatch(it -> it.offsets().min() < requestedBelow.getOrDefault(it.queue(), 0L));
   }
 
   /**
-   * Uploads the object and writes its row. Returns false without uploading if the object is empty,
-   * its topic was dropped, or its offsets overlap those that are already archived.
+   * Whether the topic's last full object was transferred quickly. Only then may its transfers
+   * overlap: on a slow network they would share the bandwidth and all time out, and with a failing
+   * bucket each could leave an unlisted object.
    */
-  boolean upload(PreparedObject object) {
-    String topic = object.rest().topic();
-    TopicRow before = context.catalog().topic(topic);
-    List<BlockEntry> blocks = object.blocks();
-    if (blocks.isEmpty() || before.dropped()) {
-      return false;
+  boolean isFast(String topic) {
+    return fastTopics.contains(topic);
+  }
+
+  void slowDown(String topic) {
+    fastTopics.remove(topic);
+  }
+
+  /**
+   * Builds the object that follows {@code before}, which the caller must {@link #release}. Returns
+   * empty if there are no blocks, or their offsets overlap those that are already archived.
+   */
+  Optional<SealedObject> seal(TopicRow before, ObjectBuilder builder) {
+    List<BlockEntry> blocks = builder.blocks();
+    if (blocks.isEmpty()) {
+      return Optional.empty();
     }
+    long messages = blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum();
+    bytesPerMessage.put(before.topic(), (double) builder.countedBytes() / messages);
     Map<Integer, UploadMark> marks = new HashMap<>(before.marks());
     Map<Integer, Long> starts = new HashMap<>();
     for (BlockEntry block : blocks) {
@@ -103,7 +121,8 @@ final class ArchiveUploader {
         // deleted while the topic was not archived.
         starts.put(block.queue(), block.firstOffset());
       } else if (last.endOffset() > block.firstOffset()) {
-        return false; // Already archived by an earlier upload whose catalog write seemed to fail.
+        // Already archived by an earlier upload whose catalog write seemed to fail.
+        return Optional.empty();
       }
     }
     ObjectName name =
@@ -111,39 +130,60 @@ final class ArchiveUploader {
             before.nextNumber(),
             context.catalog().store().generation(),
             (int) context.random().getAsLong());
-    context.monitor().uploadsInFlight.add(name);
-    try {
-      ObjectRow row = store(before, name, object, marks);
-      context
-          .catalog()
-          .update(before, before.with(row).startingAt(starts), List.of(row.put(topic)));
-      context.monitor().uploadedBytes.add(row.sizeBytes());
-      LOG.debug(
-          "archived object {} of topic {} with {} bytes", name.number(), topic, row.sizeBytes());
-      return true;
-    } finally {
-      context.monitor().uploadsInFlight.remove(name);
-    }
-  }
-
-  private ObjectRow store(
-      TopicRow topic, ObjectName name, PreparedObject object, Map<Integer, UploadMark> marks) {
-    List<BlockEntry> blocks = object.blocks();
-    String fullName = name.in(context.catalog().store().archiveId(), topic.topic());
-    byte[] content = object.builder().build(fullName, topic.topic(), topic.lastSha256());
-    ObjectLock lock = lockFor(topic.topic());
-    context.marker().extendLock(lock);
-    StoredObject stored = context.bucket().putVerified(fullName, content, lock);
-    return new ObjectRow(
+    byte[] content = builder.build(fullName(before.topic(), name), before.topic(), before.lastSha256());
+    ObjectRow row = new ObjectRow(
         name,
-        stored.versionId(),
+        "",
         content.length,
         ObjectChecksums.sha256(content),
         blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow(),
         blocks.stream().mapToLong(BlockEntry::lastStoreMs).max().orElseThrow(),
-        lock.untilMs(),
+        0,
         ObjectRow.IN_USE,
         Map.copyOf(marks));
+    context.monitor().uploadsInFlight.add(name);
+    return Optional.of(new SealedObject(before, before.with(row).startingAt(starts), row, content,
+        builder.isFull(context.options().objectBytes(), 0)));
+  }
+
+  /**
+   * Stores the object, reads it back, and returns its complete row.
+   *
+   * @param precondition must succeed before the object appears in the bucket
+   * @param onStored runs before the object is read back
+   */
+  ObjectRow transfer(SealedObject object, CompletableFuture<?> precondition, Runnable onStored) {
+    String topic = object.before().topic();
+    byte[] content = object.content();
+    ObjectLock lock = lockFor(topic);
+    context.marker().extendLock(lock);
+    long startMs = context.time().steadyMs();
+    StoredObject stored = context.bucket().putAfter(precondition, fullName(topic, object.row().name()), content, lock);
+    onStored.run();
+    context.bucket().verify(stored, content);
+    if (context.time().steadyMs() - startMs > MAX_FAST_TRANSFER.toMillis()) {
+      slowDown(topic);
+    } else if (object.full()) {
+      fastTopics.add(topic);
+    }
+    return object.row().storedAs(stored.versionId(), lock.untilMs());
+  }
+
+  /** Writes the object's row. Throws unless the topic's stored row is {@code object.before()}. */
+  void record(SealedObject object, ObjectRow row) {
+    String topic = object.before().topic();
+    context.catalog().update(object.before(), object.after(), List.of(row.put(topic)));
+    context.monitor().uploadedBytes.add(row.sizeBytes());
+    LOG.debug("archived object {} of topic {} with {} bytes", row.name().number(), topic, row.sizeBytes());
+  }
+
+  /** Ends an upload. From then on, an object without a row counts as unknown. */
+  void release(SealedObject object) {
+    context.monitor().uploadsInFlight.remove(object.row().name());
+  }
+
+  private String fullName(String topic, ObjectName name) {
+    return name.in(context.catalog().store().archiveId(), topic);
   }
 
   private ObjectLock lockFor(String topic) {
@@ -154,63 +194,5 @@ final class ArchiveUploader {
     }
     long nowMs = context.time().nowMs();
     return retention.strengthen(context.policy().lock(topic, nowMs), nowMs);
-  }
-
-  /**
-   * Reads and compresses the messages for a topic's next object. The oldest messages across all
-   * queues come first, because an engine's retention deletes in that order.
-   */
-  PreparedObject prepare(UploadBacklog backlog) {
-    ObjectBuilder builder = new ObjectBuilder(context.monitor().compressionPriority::yieldIfLow);
-    PriorityQueue<PendingQueue> oldestFirst =
-        new PriorityQueue<>(Comparator.comparingLong(PendingQueue::firstStoreMs));
-    oldestFirst.addAll(backlog.queues());
-    List<BlockEntry> blocks = new ArrayList<>();
-    while (!oldestFirst.isEmpty() && !builder.isFull(context.options().objectBytes())) {
-      PendingQueue next = oldestFirst.remove();
-      long from = next.offsets().min();
-      try (MessageBatch batch =
-          context.localLog(next.queue()).readRecordBatches(next.queue(), from, BLOCK)) {
-        if (!batch.messages().isEmpty()) {
-          BlockEntry block = builder.add(startingAt(from, batch.messages()));
-          blocks.add(block);
-          QueueBounds rest = new QueueBounds(block.endOffset(), next.offsets().max());
-          if (rest.size() > 0) {
-            oldestFirst.add(
-                new PendingQueue(next.queue(), rest, block.lastStoreMs(), next.firstBytes()));
-          }
-        }
-      }
-    }
-    long messages = blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum();
-    if (messages > 0) {
-      bytesPerMessage.put(backlog.topic(), (double) builder.countedBytes() / messages);
-    }
-    return new PreparedObject(
-        builder, blocks, new UploadBacklog(backlog.topic(), List.copyOf(oldestFirst)));
-  }
-
-  /**
-   * Returns the records up to the first gap in their offsets. A gap appears if compaction is
-   * enabled for the topic during the read.
-   */
-  private static List<Message> consecutive(List<Message> records) {
-    int count = 1;
-    while (count < records.size()
-        && records.get(count).queueOffset() == MessageBlock.endOffset(records.get(count - 1))) {
-      count++;
-    }
-    return records.subList(0, count);
-  }
-
-  /**
-   * Returns the records to archive, from exactly this offset on. If the offset lies inside a record
-   * batch, returns only the rest of that batch, unpacked into single messages.
-   */
-  private static List<Message> startingAt(long offset, List<Message> records) {
-    Message first = records.getFirst();
-    return first.queueOffset() == offset
-        ? consecutive(records)
-        : MessageBlock.unpack(first).stream().filter(it -> it.queueOffset() >= offset).toList();
   }
 }

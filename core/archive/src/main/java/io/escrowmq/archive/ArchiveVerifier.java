@@ -36,7 +36,7 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   private static final long MAX_PAGE_BYTES = 32 << 20;
 
   /** How many cataloged objects are searched for copies of the messages of an unlisted object. */
-  private static final int MAX_COMPARED_OBJECTS = 16;
+  private static final int MAX_COMPARED_OBJECTS = UploadPipeline.MAX_CONCURRENT_UPLOADS + 16;
 
   private static final int WHOLE_OBJECT = -2;
 
@@ -174,9 +174,11 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   /** Whether every message of an unknown object can be read from the listed objects. */
   private boolean isRedundant(StoredObject object, long number) {
     ObjectReader unknown = new ObjectReader(context.bucket(), object);
+    // The repetition of parallel uploads can put a message into an object with a lower number.
+    long first = Math.max(number - UploadPipeline.MAX_CONCURRENT_UPLOADS, topic.firstNumber());
     try {
       Map<ObjectReader, ObjectIndex> listed =
-          LongStream.range(Math.max(number, topic.firstNumber()), topic.nextNumber())
+          LongStream.range(first, topic.nextNumber())
               .limit(MAX_COMPARED_OBJECTS)
               .mapToObj(it ->
                   context

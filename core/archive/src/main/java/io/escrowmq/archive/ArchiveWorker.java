@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The background thread that uploads messages and expires archived objects. In each round, the
- * topics with a due upload are served round-robin with a few objects each, so a large backlog does
+ * topics with a due upload are served round-robin for a few seconds, so a large backlog does
  * not delay other topics. The thread is never interrupted, because an interrupt would close the
  * engine's files.
  */
@@ -26,7 +26,9 @@ final class ArchiveWorker {
   private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_BACKOFF_DOUBLINGS = 5;
-  private static final int MAX_TURNS_PER_ROUND = 4;
+
+  /** After this time a round starts no further turn, because retention and other topics wait. */
+  private static final Duration MAX_ROUND_DURATION = Duration.ofSeconds(5);
 
   private final ArchiveContext context;
   private final BacklogScanner scanner;
@@ -153,16 +155,19 @@ final class ArchiveWorker {
   }
 
   private void upload(List<UploadBacklog> due) {
-    try (UploadPipeline pipeline = new UploadPipeline(uploader, rejected)) {
+    long endMs = context.time().steadyMs() + MAX_ROUND_DURATION.toMillis();
+    long objectBytes = context.options().objectBytes();
+    long dueBytes = due.stream().mapToLong(uploader::estimatedBytes).sum();
+    try (UploadPipeline pipeline = new UploadPipeline(uploader, context.catalog(), rejected, objectBytes);
+        ObjectCompressor compressor = new ObjectCompressor(context::localLog, context.monitor().compressionPriority, objectBytes, dueBytes)) {
       List<UploadBacklog> waiting = due;
-      for (int turn = 0; turn < MAX_TURNS_PER_ROUND; turn++) {
+      do {
         waiting =
             waiting.stream()
-                .takeWhile(_ -> stopped.getCount() > 0 && !pipeline.hasFailed())
-                .flatMap(backlog -> submit(pipeline, backlog).stream())
+                .flatMap(backlog -> submit(compressor, pipeline, backlog).stream())
                 .filter(rest -> !rejected.contains(rest.topic()))
                 .toList();
-      }
+      } while (!waiting.isEmpty() && context.time().steadyMs() < endMs);
     }
   }
 
@@ -170,10 +175,17 @@ final class ArchiveWorker {
    * Starts the upload of one object. Returns the topic's remaining backlog if another upload is
    * due.
    */
-  private Optional<UploadBacklog> submit(UploadPipeline pipeline, UploadBacklog backlog) {
+  private Optional<UploadBacklog> submit(ObjectCompressor compressor, UploadPipeline pipeline, UploadBacklog backlog) {
     long startMs = context.time().steadyMs();
+    if (!pipeline.awaitCapacity(backlog.topic()) || stopped.getCount() == 0) {
+      return Optional.empty();
+    }
     try {
-      ArchiveUploader.PreparedObject object = pipeline.submit(backlog);
+      ObjectCompressor.PreparedObject object = compressor.prepare(backlog);
+      if (!pipeline.submit(backlog.topic(), object.builder())) {
+        rejected.remove(backlog.topic());
+        return Optional.empty();
+      }
       long rate = context.options().maxBytesPerSecond();
       if (rate > 0) {
         pause(object.builder().sizeBytes() * 1000 / rate - (context.time().steadyMs() - startMs));

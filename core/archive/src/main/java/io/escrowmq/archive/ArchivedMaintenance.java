@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.ToldReaders;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,11 @@ record ArchivedMaintenance(
   @Override
   public Optional<RetentionClock> clock() {
     return engine.clock();
+  }
+
+  @Override
+  public Optional<StallLog> stalls() {
+    return engine.stalls();
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.escrowmq.archive;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /**
  * Makes the archive's compression yield the CPU to client requests during a burst of sends, while
  * the messages wait on the local disk. Compression stops yielding if uploads have not caught up for
- * a minute, or the disk is nearly full. Thread-safe.
+ * a minute, or the disk is nearly full, but on at most half of the processors. Thread-safe.
  */
 final class CompressionPriority {
 
@@ -19,6 +21,7 @@ final class CompressionPriority {
   static final Duration DISK_PRESSURE_DURATION = Duration.ofMinutes(5);
 
   private final TimeSource time;
+  private final Semaphore equalShares = new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   private volatile long lowUntilMs = Long.MIN_VALUE;
   private volatile long diskPressureEndMs = Long.MIN_VALUE;
 
@@ -40,12 +43,17 @@ final class CompressionPriority {
     return nowMs < lowUntilMs && nowMs >= diskPressureEndMs;
   }
 
-  /** Offers the processor to waiting threads, if the priority is low. */
+  /** Runs a compression, which must call its argument often to let waiting threads run. */
   // The JVM ignores thread priorities on Linux, and correctness does not depend on the yield.
   @SuppressWarnings("ThreadPriorityCheck")
-  void yieldIfLow() {
-    if (isLow()) {
-      Thread.yield();
+  <T> T run(Function<Runnable, T> compression) {
+    if (isLow() || !equalShares.tryAcquire()) {
+      return compression.apply(Thread::yield);
+    }
+    try {
+      return compression.apply(() -> {});
+    } finally {
+      equalShares.release();
     }
   }
 }

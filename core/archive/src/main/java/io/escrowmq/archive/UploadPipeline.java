@@ -1,66 +1,140 @@
 package io.escrowmq.archive;
 
-import io.escrowmq.archive.ArchiveUploader.PreparedObject;
+import io.escrowmq.archive.ArchiveUploader.SealedObject;
 import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.ObjectBuilder;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the uploads of one round, two at a time. The caller's thread compresses the objects, so that
- * archiving takes about one processor at most; other threads transfer them to the bucket. An object
- * is transferred only after the previous object of its topic is recorded in the catalog.
- * Single-use.
+ * Runs the transfers of one round in parallel, and keeps two steps in order:
+ *
+ * <ul>
+ *   <li>An object appears in the bucket only after its topic's previous object, so that an export
+ *       finds no gap, even after a kill.
+ *   <li>Uploads end in the order of their submission, with a row in the catalog or a failure. A
+ *       failure discards the later objects of its topic.
+ * </ul>
+ *
+ * <p>Single-use, for one calling thread.
  */
 final class UploadPipeline implements AutoCloseable {
-  private static final int MAX_CONCURRENT_UPLOADS = 2;
+  static final int MAX_CONCURRENT_UPLOADS = 8;
+
+  /** The limit for the objects in flight, including the one that is being compressed. */
+  private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 6);
 
   private final ArchiveUploader uploader;
+  private final ArchiveCatalog catalog;
   private final RejectedUploads rejected;
-  private final Semaphore slots = new Semaphore(MAX_CONCURRENT_UPLOADS);
-  private final Map<String, CompletableFuture<Boolean>> lastByTopic = new HashMap<>();
-  private volatile boolean failed;
+  private final long objectBytes;
+  private final Deque<Upload> inFlight = new ArrayDeque<>();
+  private final Map<String, Upload> lastByTopic = new HashMap<>();
+  private final Set<String> stoppedTopics = ConcurrentHashMap.newKeySet();
+  private CompletableFuture<?> allEnded = CompletableFuture.allOf();
+  private volatile @Nullable Throwable failure;
 
-  UploadPipeline(ArchiveUploader uploader, RejectedUploads rejected) {
+  /**
+   * The progress of an object. Both futures also complete normally after a failure, once the topic
+   * is stopped.
+   *
+   * @param after the topic's row with this object
+   * @param stored completes when the object is in the bucket
+   * @param ended completes when the object is in the catalog
+   */
+  private record Upload(
+      TopicRow after, long sizeBytes, CompletableFuture<?> stored, CompletableFuture<?> ended) {}
+
+  UploadPipeline(
+      ArchiveUploader uploader, ArchiveCatalog catalog, RejectedUploads rejected, long objectBytes) {
     this.uploader = uploader;
+    this.catalog = catalog;
     this.rejected = rejected;
+    this.objectBytes = objectBytes;
   }
 
-  /** Waits for a free slot, compresses the backlog's next object, and starts its transfer. */
-  PreparedObject submit(UploadBacklog backlog) {
-    // Only this thread takes slots, so the slot stays free during the compression.
-    slots.acquireUninterruptibly();
-    slots.release();
-    PreparedObject object = uploader.prepare(backlog);
-    slots.acquireUninterruptibly();
-    lastByTopic.put(
-        backlog.topic(),
-        lastByTopic
-            .getOrDefault(backlog.topic(), CompletableFuture.completedFuture(true))
-            .thenApplyAsync(
-                continued -> continued && !failed && upload(backlog.topic(), object),
-                UploadPipeline::startThread)
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                failed = true;
-              }
-              slots.release();
-            }));
-    return object;
+  /** Waits until another object of the topic fits. Returns whether the topic may continue. */
+  boolean awaitCapacity(String topic) {
+    while (inFlight.size() >= MAX_CONCURRENT_UPLOADS || !fitsAnotherObject(topic)) {
+      inFlight.remove().ended().join();
+    }
+    return mayContinue(topic);
   }
 
-  /** Returns whether the topic's next object may follow. */
-  private boolean upload(String topic, PreparedObject object) {
-    try {
-      boolean uploaded = uploader.upload(object);
-      rejected.remove(topic);
-      return uploaded;
-    } catch (ArchiveException e) {
-      e.throwUnlessRejection();
-      rejected.add(topic, e);
+  private boolean fitsAnotherObject(String topic) {
+    long usedBytes = inFlight.stream().mapToLong(it -> Math.min(it.sizeBytes(), objectBytes)).sum();
+    return usedBytes <= objectBytes
+        || (uploader.isFast(topic) && usedBytes + objectBytes <= MAX_BYTES);
+  }
+
+  private boolean mayContinue(String topic) {
+    return failure == null && !stoppedTopics.contains(topic) && !catalog.topic(topic).dropped();
+  }
+
+  /** Starts the transfer of an object. Returns false if the object has nothing new to upload. */
+  boolean submit(String topic, ObjectBuilder builder) {
+    CompletableFuture<?> done = CompletableFuture.allOf();
+    Upload previous = lastByTopic.getOrDefault(topic, new Upload(catalog.topic(topic), 0, done, done));
+    SealedObject object = uploader.seal(previous.after(), builder).orElse(null);
+    if (object == null) {
       return false;
+    }
+    CompletableFuture<Boolean> stored = new CompletableFuture<>();
+    CompletableFuture<ObjectRow> transfer =
+        continuing(topic, uploader.isFast(topic) ? done : previous.ended())
+            .thenApplyAsync(
+                _ -> uploader.transfer(object, continuing(topic, previous.stored()), () -> stored.complete(true)),
+                UploadPipeline::startThread);
+    allEnded =
+        CompletableFuture.allOf(transfer, allEnded)
+            .thenRun(() -> record(topic, object, transfer.join()))
+            .handle((_, error) -> {
+              if (error != null) {
+                stop(topic, error instanceof CompletionException ? error.getCause() : error);
+              }
+              uploader.release(object);
+              return stored.complete(false);
+            });
+    inFlight.add(new Upload(object.after(), builder.sizeBytes(), stored, allEnded));
+    lastByTopic.put(topic, inFlight.getLast());
+    return true;
+  }
+
+  /** Returns a future that completes after the step, and fails if the topic must not continue. */
+  private CompletableFuture<?> continuing(String topic, CompletableFuture<?> step) {
+    return step.thenRun(() -> {
+      if (!mayContinue(topic)) {
+        throw new CancellationException();
+      }
+    });
+  }
+
+  private void record(String topic, SealedObject object, ObjectRow row) {
+    if (!stoppedTopics.contains(topic)) {
+      uploader.record(object, row);
+      rejected.remove(topic);
+    }
+  }
+
+  private void stop(String topic, @Nullable Throwable cause) {
+    // A cancellation or a further error only follows from the first failure, or from a drop.
+    boolean isFirstFailure = mayContinue(topic);
+    stoppedTopics.add(topic);
+    if (isFirstFailure && cause instanceof ArchiveException e && e.isRejection()) {
+      rejected.add(topic, e);
+    } else if (isFirstFailure) {
+      failure = cause;
     }
   }
 
@@ -72,17 +146,13 @@ final class UploadPipeline implements AutoCloseable {
     Thread.ofPlatform().daemon().name("archive-upload").start(transfer);
   }
 
-  boolean hasFailed() {
-    return failed;
-  }
-
-  /** Waits for all transfers. If any of them failed, throws one of the failures. */
+  /** Waits for all uploads, and throws the first failure that is not a rejection. */
   @Override
   public void close() {
-    try {
-      CompletableFuture.allOf(lastByTopic.values().toArray(CompletableFuture<?>[]::new)).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    allEnded.join();
+    stoppedTopics.forEach(uploader::slowDown);
+    if (failure != null) {
+      throw failure instanceof RuntimeException e ? e : new CompletionException(failure);
     }
   }
 }

@@ -38,6 +38,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   static final Duration MAX_WAIT = Duration.ofHours(1);
   static final Duration LOCAL_AGE = Duration.ofHours(3);
   static final Duration MAX_AGE = Duration.ofDays(90);
+  private static final long OBJECT_BYTES = 1 << 20;
 
   final ManualTimeSource time = new ManualTimeSource();
   final FaultyBucket bucket = new FaultyBucket();
@@ -47,6 +48,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   Bucket client = bucket;
   ObjectLock.Mode lock = ObjectLock.Mode.OFF;
   Runnable duringKeptFrom = () -> {};
+  long objectBytes = OBJECT_BYTES;
   long localBytes = Long.MAX_VALUE;
   InMemoryStorage engine = InMemoryStorage.open(settings(), context());
   ArchivedStorage storage;
@@ -58,6 +60,10 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   }
 
   static ArchiveOptions options(Bucket bucket, ObjectLock.Mode lock, String... topics) {
+    return options(bucket, lock, OBJECT_BYTES, topics);
+  }
+
+  private static ArchiveOptions options(Bucket bucket, ObjectLock.Mode lock, long objectBytes, String... topics) {
     return new ArchiveOptions(
         "test:",
         () -> bucket,
@@ -65,7 +71,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
         MAX_AGE,
         MAX_WAIT,
         lock,
-        1 << 20,
+        objectBytes,
         16 << 20,
         0,
         false);
@@ -84,7 +90,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
     engine = engine.reopen(settings(), context());
     storage =
         ArchivedStorage.open(
-            engine, options(client, lock, topics), "broker-a", time, random::nextLong);
+            engine, options(client, lock, objectBytes, topics), "broker-a", time, random::nextLong);
     var _ = storage.maintenance().readBy(this);
   }
 

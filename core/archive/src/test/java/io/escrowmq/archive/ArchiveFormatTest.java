@@ -13,11 +13,16 @@ import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.catalog.TrimRow;
 import io.escrowmq.archive.catalog.UploadMark;
+import io.escrowmq.archive.format.BlockEntry;
+import io.escrowmq.archive.format.ObjectBuilder;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.archive.format.PlainBlock;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -61,6 +66,24 @@ final class ArchiveFormatTest {
           .isInstanceOf(ArchiveException.class);
       assertThatThrownBy(() -> read(truncated)).isInstanceOf(ArchiveException.class);
     }
+  }
+
+  @Test
+  void theKeyTableHasTheKeysAndSequentialIdsOfARecordBatch() {
+    RecordBatchBuilder batch = RecordBatchBuilder.withSequentialIds(0, "AB".repeat(16));
+    for (String keys : List.of("a  b", "", "c")) {
+      batch.add(0, 0, MessageProperties.append("", MessageProperties.KEYS, keys), UTF_8.encode("x"));
+    }
+    Message envelope = SampleMessages.builder(ArchiveFixture.ORDERS_1, "").body(batch.build()).buildRecordBatch();
+    ObjectBuilder builder = new ObjectBuilder();
+    Stream.of(envelope, MESSAGE).forEach(it -> builder.add(new PlainBlock(List.of(it)).compress(() -> {})));
+    FaultyBucket bucket = new FaultyBucket();
+    ObjectReader reader = new ObjectReader(bucket, bucket.put(NAME, builder.build(NAME, "orders", Bytes.EMPTY), ObjectLock.NONE));
+
+    assertThat(List.of("a", "b", "c", "AB".repeat(16), "AB".repeat(15) + "AD", "", "k", "u"))
+        .flatMap(key -> reader.blocksWithKey(reader.index(), key))
+        .map(BlockEntry::queue)
+        .containsExactly(1, 1, 1, 1, 1, 0, 0);
   }
 
   @Test

@@ -54,6 +54,7 @@ final class ArchivedCommitLogTest {
       ArchivedStores.drain(storage);
 
       assertThat(storage.archive().localStartOffset(ORDERS)).isGreaterThan(100);
+      assertThat(storage.maintenance().stalls()).isPresent();
       assertThat(ArchiveFixture.readAll(storage, ORDERS)).hasSize(595).isEqualTo(sent);
       assertThat(storage.log().at(sent.get(30).position())).contains(sent.get(30));
       assertThat(SearchResult.find(bucket, "k35").messages()).containsExactly(sent.get(30));

@@ -2,7 +2,7 @@ package io.escrowmq.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.archive.format.ObjectBuilder;
+import io.escrowmq.archive.format.PlainBlock;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,7 +68,7 @@ final class CompressionPriorityTest {
       AtomicInteger yields = new AtomicInteger();
 
       var _ =
-          new ObjectBuilder(yields::incrementAndGet).add(archive.append(ArchiveFixture.ORDERS, 1));
+          new PlainBlock(archive.append(ArchiveFixture.ORDERS, 1)).compress(yields::incrementAndGet);
 
       assertThat(yields).hasValue(1);
     }

@@ -7,6 +7,7 @@ import io.escrowmq.archive.bucket.StoredObject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,11 +27,15 @@ public final class FaultyBucket implements Bucket {
   final AtomicLong readBytes = new AtomicLong();
   final AtomicLong writtenBytes = new AtomicLong();
   volatile Runnable beforeRequest = NO_FAULT;
+  volatile Consumer<String> duringPut = _ -> {};
+  volatile Consumer<String> duringGet = _ -> {};
   volatile Consumer<String> afterPut = _ -> {};
 
   @Override
-  public StoredObject put(String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     beforeRequest.run();
+    duringPut.accept(name);
+    precondition.join();
     objects.put(name, content.clone());
     locks.put(name, lock);
     writtenBytes.addAndGet(content.length);
@@ -41,6 +46,7 @@ public final class FaultyBucket implements Bucket {
   @Override
   public byte[] get(StoredObject object, long position, int length) {
     beforeRequest.run();
+    duringGet.accept(object.name());
     byte[] content = objects.get(object.name());
     if (content == null || position + length > content.length) {
       throw ArchiveException.damaged(object.name(), "is missing", null);

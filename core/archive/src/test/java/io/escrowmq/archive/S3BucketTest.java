@@ -26,6 +26,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -65,6 +67,34 @@ final class S3BucketTest {
   void stop() {
     opened.forEach(Bucket::close);
     server.stop(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theLastByteOfAnObjectWaitsForThePrecondition(boolean succeeds) throws Exception {
+    byte[] content = new byte[100_000];
+    content[content.length - 1] = 7;
+    CompletableFuture<Boolean> precondition = new CompletableFuture<>();
+    CompletableFuture<Integer> lastByte = new CompletableFuture<>();
+    server.createContext("/bucket/p/held", exchange -> {
+      try (exchange) {
+        exchange.getRequestBody().readNBytes(content.length - 1);
+        boolean _ = succeeds ? precondition.complete(true) : precondition.cancel(false);
+        lastByte.complete(exchange.getRequestBody().read());
+        exchange.sendResponseHeaders(200, -1);
+      } catch (IOException _) {
+        lastByte.complete(-1);
+      }
+    });
+    Bucket bucket = bucket(false);
+
+    if (succeeds) {
+      bucket.putAfter(precondition, "held", content, ObjectLock.NONE);
+    } else {
+      assertThatThrownBy(() -> bucket.putAfter(precondition, "held", content, ObjectLock.NONE))
+          .isInstanceOf(CancellationException.class);
+    }
+    assertThat(lastByte).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(succeeds ? 7 : -1);
   }
 
   @Test

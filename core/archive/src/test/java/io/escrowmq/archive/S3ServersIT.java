@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.DirectoryBucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.ObjectName;
@@ -26,6 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +56,7 @@ final class S3ServersIT {
       assertThatThrownBy(() -> mistyped.list("a/")).hasMessageContaining("SignatureDoesNotMatch");
       assertThatThrownBy(() -> late.list("a/")).hasMessageContaining("RequestTimeTooSkewed");
       assertReadable(storage, bucket, archive(storage, 3));
+      assertAbortedPutLeavesNothing(bucket);
     }
   }
 
@@ -69,6 +74,7 @@ final class S3ServersIT {
         assertThatThrownBy(() -> bucket.delete(object)).hasMessageContaining("AccessDenied");
       }
       assertReadable(storage, bucket, sent);
+      assertAbortedPutLeavesNothing(bucket);
     }
   }
 
@@ -86,6 +92,21 @@ final class S3ServersIT {
       System.out.println(
           "archive: key among 1010 objects in ms: " + (TimeSource.system().steadyMs() - startMs));
     }
+  }
+
+  @Test
+  void aDirectoryKeepsNothingOfAnAbortedPut() {
+    assertAbortedPutLeavesNothing(new DirectoryBucket(directory));
+  }
+
+  private static void assertAbortedPutLeavesNothing(Bucket bucket) {
+    byte[] content = new byte[100_000];
+    CompletableFuture<?> failing = new CompletableFuture<>().orTimeout(200, TimeUnit.MILLISECONDS);
+    assertThatThrownBy(() -> bucket.putAfter(failing, "held/aborted", content, ObjectLock.NONE))
+        .hasCauseInstanceOf(TimeoutException.class);
+    CompletableFuture<?> late = new CompletableFuture<>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
+    bucket.verify(bucket.putAfter(late, "held/late", content, ObjectLock.NONE), content);
+    assertThat(bucket.list("held/")).map(StoredObject::name).containsExactly("held/late");
   }
 
   private static void assertReadable(ArchivedStorage storage, Bucket bucket, List<Message> sent) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -13,7 +14,16 @@ import java.util.function.Function;
 public interface Bucket extends AutoCloseable {
 
   /** Stores an object durably and atomically. */
-  StoredObject put(String name, byte[] content, ObjectLock lock);
+  default StoredObject put(String name, byte[] content, ObjectLock lock) {
+    return putAfter(CompletableFuture.allOf(), name, content, lock);
+  }
+
+  /**
+   * Like {@link #put}. The transfer starts at once, but the object appears only after the
+   * precondition has succeeded. If the precondition fails, stores nothing and throws like {@link
+   * CompletableFuture#join}.
+   */
+  StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock);
 
   /** Returns exactly {@code length} bytes, at least one, from the given position of an object. */
   byte[] get(StoredObject object, long position, int length);
@@ -110,18 +120,23 @@ public interface Bucket extends AutoCloseable {
 
   /** Stores an object, reads it back and compares the bytes. */
   default StoredObject putVerified(String name, byte[] content, ObjectLock lock) {
-    int maxRangeBytes = 8 << 20;
     StoredObject stored = put(name, content, lock);
+    verify(stored, content);
+    return stored;
+  }
+
+  /** Reads an object back, and throws unless it has the given bytes. */
+  default void verify(StoredObject stored, byte[] content) {
+    int maxRangeBytes = 8 << 20;
     for (int from = 0; from < content.length; from += maxRangeBytes) {
       int length = Math.min(maxRangeBytes, content.length - from);
       if (!Arrays.equals(get(stored, from, length), 0, length, content, from, from + length)) {
         throw ArchiveException.unavailable(
-            "the object " + name + " was read back with other bytes than were uploaded",
+            "the object " + stored.name() + " was read back with other bytes than were uploaded",
             "Check the object store and any proxy in front of it.",
             null);
       }
     }
-    return stored;
   }
 
   /** Returns a whole object. An empty object, or one above the limit, counts as damaged. */

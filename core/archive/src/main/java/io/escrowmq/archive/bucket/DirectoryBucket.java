@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A bucket whose objects are the files below a directory. It has no versions and no locks. */
@@ -33,7 +34,7 @@ public record DirectoryBucket(Path root) implements Bucket {
   }
 
   @Override
-  public StoredObject put(String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     if (lock.mode() != ObjectLock.Mode.OFF) {
       throw ArchiveException.refused(
           "a directory cannot lock objects", "Use an S3 bucket with object lock.");
@@ -46,6 +47,7 @@ public record DirectoryBucket(Path root) implements Bucket {
       Path unfinished = Files.createTempFile(folder, "", UNFINISHED);
       try {
         write(unfinished, content);
+        precondition.join();
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(unfinished);

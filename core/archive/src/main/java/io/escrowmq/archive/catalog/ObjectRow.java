@@ -51,16 +51,12 @@ public record ObjectRow(
   }
 
   ObjectRow withVersionId(String id) {
-    return new ObjectRow(
-        name,
-        id,
-        sizeBytes,
-        sha256,
-        firstStoreMs,
-        lastStoreMs,
-        lockedUntilMs,
-        unusedSinceMs,
-        marks);
+    return storedAs(id, lockedUntilMs);
+  }
+
+  /** Returns a copy with this version id and end of the lock. */
+  public ObjectRow storedAs(String id, long lockEndMs) {
+    return new ObjectRow(name, id, sizeBytes, sha256, firstStoreMs, lastStoreMs, lockEndMs, unusedSinceMs, marks);
   }
 
   static Bytes key(String topic, long number) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.http.SdkHttpMethod;
@@ -55,7 +56,7 @@ public final class S3Bucket implements Bucket {
   }
 
   @Override
-  public StoredObject put(String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", "application/octet-stream");
     // Always send Content-MD5: object lock requires the header, and some servers do not verify the
@@ -70,7 +71,7 @@ public final class S3Bucket implements Bucket {
     S3Request request =
         new S3Request(
             SdkHttpMethod.PUT, options.prefix() + name, Map.of(), headers, S3Document.MAX_BYTES);
-    String version = versionOf(transport.send(request, content));
+    String version = versionOf(transport.send(request, content, precondition));
     StoredObject stored = new StoredObject(name, version, content.length);
     if (locked && version.isEmpty()) {
       delete(stored);

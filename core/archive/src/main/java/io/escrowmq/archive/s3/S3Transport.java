@@ -6,6 +6,8 @@ import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
@@ -62,9 +64,18 @@ final class S3Transport implements AutoCloseable {
 
   /** Returns a successful response, or throws {@link ArchiveException}. */
   HttpResponse<byte[]> send(S3Request request, byte[] body) {
+    return send(request, body, CompletableFuture.allOf());
+  }
+
+  /**
+   * Holds the body's last byte back until the precondition has succeeded, and aborts the request if
+   * the precondition fails. S3 never stores a partial object (source: Amazon S3 API Reference,
+   * PutObject).
+   */
+  HttpResponse<byte[]> send(S3Request request, byte[] body, CompletableFuture<?> precondition) {
     for (int attempt = 1; ; attempt++) {
       try {
-        HttpResponse<byte[]> response = exchange(request, body);
+        HttpResponse<byte[]> response = exchange(request, body, precondition);
         if (response.statusCode() / 100 == 2) {
           return response;
         }
@@ -81,13 +92,15 @@ final class S3Transport implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> exchange(S3Request request, byte[] body) throws ExecutionException {
+  private HttpResponse<byte[]> exchange(S3Request request, byte[] body, CompletableFuture<?> precondition) throws ExecutionException {
     CompletableFuture<HttpResponse<byte[]>> response =
         client.sendAsync(
-            signed(request, body),
+            signed(request, body, publisherOf(body, precondition)),
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), request.maxResponseBytes()));
     try {
+      // The wait does not count against the timeout. If it throws, the request is cancelled below.
+      precondition.join();
       // The timeout is applied to the future, because the HTTP client's own timeout ends with the
       // response headers and would miss a stalled body.
       return response.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -101,7 +114,7 @@ final class S3Transport implements AutoCloseable {
     }
   }
 
-  private HttpRequest signed(S3Request request, byte[] body) {
+  private HttpRequest signed(S3Request request, byte[] body, BodyPublisher publisher) {
     SdkHttpRequest.Builder unsigned =
         SdkHttpRequest.builder()
             .method(request.method())
@@ -123,7 +136,7 @@ final class S3Transport implements AutoCloseable {
                         Clock.fixed(Instant.ofEpochMilli(time.nowMs()), ZoneOffset.UTC)))
             .request();
     HttpRequest.Builder http =
-        HttpRequest.newBuilder(signed.getUri()).method(request.method().name(), publisherOf(body));
+        HttpRequest.newBuilder(signed.getUri()).method(request.method().name(), publisher);
     signed.forEachHeader((name, values) -> {
       if (!CLIENT_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
         values.forEach(value -> http.header(name, value));
@@ -132,13 +145,27 @@ final class S3Transport implements AutoCloseable {
     return http.build();
   }
 
-  /** Streams the body, because the JDK's publisher for arrays copies the whole array first. */
-  private static HttpRequest.BodyPublisher publisherOf(byte[] body) {
-    return body.length == 0
-        ? HttpRequest.BodyPublishers.noBody()
-        : HttpRequest.BodyPublishers.fromPublisher(
-            HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)),
-            body.length);
+  private static BodyPublisher publisherOf(byte[] body, CompletableFuture<?> precondition) {
+    if (body.length <= 1 || precondition.isDone()) {
+      precondition.join();
+      return streamOf(body, body.length);
+    }
+    BodyPublisher lastByte = BodyPublishers.ofByteArray(body, body.length - 1, 1);
+    return BodyPublishers.concat(
+        streamOf(body, body.length - 1),
+        BodyPublishers.fromPublisher(
+            subscriber -> {
+              var _ = precondition.thenRun(() -> lastByte.subscribe(subscriber));
+            },
+            1));
+  }
+
+  /** Streams the body's start, because the JDK's publisher for arrays copies all bytes first. */
+  private static BodyPublisher streamOf(byte[] body, int length) {
+    return length == 0
+        ? BodyPublishers.noBody()
+        : BodyPublishers.fromPublisher(
+            BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body, 0, length)), length);
   }
 
   ArchiveException invalidResponse(String defect) {
