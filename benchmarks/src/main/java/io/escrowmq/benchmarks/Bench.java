@@ -47,7 +47,8 @@ public final class Bench {
                  then a restart with many open sagas (--turns 0 measures only the restart)
         streams  the streams library, then Kafka Streams, exactly once: events per second, latency, and the time to the first result after a kill
         sql      the same SQL queries here and on Flink with Kafka, exactly once: events per second, and latency
-        archive  sends with and without an archive, uploads, and reads with 20 ms to the bucket; needs SeaweedFS (weed); takes --turns and --seconds
+        archive  sends with and without an archive, then sustained sends and reads with 20 ms to the bucket; needs SeaweedFS (weed);
+                 takes --turns, --seconds, and --what sustained for that part alone
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
         history  10,000 topics and 1,000 groups: the size of seven days of history, the console's requests, and sends with and
@@ -168,7 +169,7 @@ public final class Bench {
     all.put("speed", () -> configured(() -> new SpeedBenchmark(setup)).run());
     all.put("streams", () -> configured(() -> new StreamsBenchmark(setup, false)).run());
     all.put("sql", () -> configured(() -> new StreamsBenchmark(setup, true)).run());
-    all.put("archive", () -> new ArchiveBenchmark(setup).run());
+    all.put("archive", () -> configured(() -> new ArchiveBenchmark(setup)).run());
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> configured(() -> new TransactionBenchmark(setup)).run());

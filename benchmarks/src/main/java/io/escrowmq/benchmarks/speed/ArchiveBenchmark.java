@@ -37,18 +37,21 @@ import org.HdrHistogram.Histogram;
 public final class ArchiveBenchmark {
   private static final int BODY_BYTES = 1000;
   private static final int BURST_MESSAGES_PER_SECOND = 75_000;
+  private static final int SUSTAINED_MESSAGES_PER_SECOND = 600_000;
   private static final int WAITING_SENDERS = 16;
   private static final List<Integer> PACED_RATES = List.of(5_000, 20_000, 50_000);
   private static final Duration ROUND_TRIP = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String BACKLOG = "backlog";
   private static final String LIVE = "live";
+  private static final String SUSTAINED = "sustained";
   private static final List<String> SETTINGS =
       List.of(
           "--escrowmq.storage.retention.max-bytes=512MB",
           "--escrowmq.storage.commitlog.retention-interval-ms=1000");
 
   private final BenchmarkSetup setup;
+  private final boolean onlySustained;
   private final List<byte[]> bodies =
       IntStream.range(0, 16_384).mapToObj(ArchiveBenchmark::payment).toList();
   private long drainedMessages;
@@ -125,6 +128,9 @@ public final class ArchiveBenchmark {
 
   public ArchiveBenchmark(BenchmarkSetup setup) {
     this.setup = setup;
+    this.onlySustained =
+        BenchmarkSetup.chosen(setup.options(), "what", List.of("all", SUSTAINED))
+            .equals(List.of(SUSTAINED));
   }
 
   /** Runs the benchmark, and deletes its files. */
@@ -135,16 +141,22 @@ public final class ArchiveBenchmark {
     }
     Path home = setup.folder("archive");
     try (SeaweedFsProcess bucket = new SeaweedFsProcess(home);
-        SimulatedLine line = new SimulatedLine(bucket::address);
-        Target archiving =
-            Target.start(home.resolve("archiving"), settings(bucket, bucket.address()))) {
-      try (Target plain = Target.start(home.resolve("plain"), SETTINGS)) {
-        measureSends(plain, archiving);
+        SimulatedLine line = new SimulatedLine(bucket::address)) {
+      line.delay(ROUND_TRIP);
+      String address = onlySustained ? line.address() : bucket.address();
+      try (Target archiving = Target.start(home.resolve("archiving"), settings(bucket, address))) {
+        if (onlySustained) {
+          measureSustainedSends(archiving);
+          return;
+        }
+        try (Target plain = Target.start(home.resolve("plain"), SETTINGS)) {
+          measureSends(plain, archiving);
+        }
+        archiving.server().stop();
+        archiving.server().restart(settings(bucket, line.address()));
+        measureSustainedSends(archiving);
+        measureReads(archiving);
       }
-      line.slowDown(Long.MAX_VALUE, ROUND_TRIP);
-      archiving.server().stop();
-      archiving.server().restart(settings(bucket, line.address()));
-      measureReads(archiving);
     } finally {
       Path _ = StorageLoad.deleteDirectory(home);
     }
@@ -249,6 +261,38 @@ public final class ArchiveBenchmark {
                 without.p99(), with.p99(), with.p99() / without.p99()));
   }
 
+  /**
+   * Sends two bursts to one topic. Paced sends are measured while the first burst is uploaded. The
+   * second burst is timed until its last message is archived.
+   */
+  private void measureSustainedSends(Target target) throws Exception {
+    MessageSender sender = new LightSender(target.client(), SUSTAINED, this::anyBody);
+    BooleanSupplier caughtUp = () -> target.archived(SUSTAINED, "pendingMessages") == 0;
+    long seconds = setup.length().toSeconds();
+    long messages = seconds * SUSTAINED_MESSAGES_PER_SECOND;
+    int rate = PACED_RATES.getFirst();
+    new PipelinedLoad(sender, BODY_BYTES).run(TIMEOUT, messages / 2);
+    target.awaitNextUpload(SUSTAINED);
+    Histogram latencies = new OpenLoopLoad(sender).run(rate, rate * seconds, () -> false);
+    awaitUntil("the uploads", caughtUp);
+    setup.print(
+        "%nwith %d ms to the bucket, %,d sends per second while uploads catch up: p50 %.1f ms, p99 %.1f ms%n",
+        ROUND_TRIP.toMillis(),
+        rate,
+        LatencyResult.millis(latencies, 50),
+        LatencyResult.millis(latencies, 99));
+
+    long startNanos = System.nanoTime();
+    new PipelinedLoad(sender, BODY_BYTES).run(TIMEOUT, messages);
+    long sentNanos = System.nanoTime();
+    long pending = target.archived(SUSTAINED, "pendingMessages");
+    awaitUntil("the uploads", caughtUp);
+    setup.print(
+        "  sustained on one topic: %,.0f messages per second sent and archived; uploads alone: %.0f MB/s of bodies%n",
+        messages * 1e9 / (System.nanoTime() - startNanos),
+        pending * BODY_BYTES * 1e3 / (System.nanoTime() - sentNanos));
+  }
+
   private void measureReads(Target target) throws InterruptedException, TimeoutException {
     long messages = target.archived(BACKLOG, "messages");
     long fetchedBefore = target.fetchedBytes();
@@ -263,7 +307,7 @@ public final class ArchiveBenchmark {
                 batch -> received.addAndGet(batch.size()))) {
       awaitUntil("the backlog", () -> received.get() >= messages);
       setup.print(
-          "%nwith %d ms to the bucket, a group reads %.0f MB/s, and the server fetches %.2f times the objects' size%n",
+          "with %d ms to the bucket, a group reads %.0f MB/s, and the server fetches %.2f times the objects' size%n",
           ROUND_TRIP.toMillis(),
           messages * BODY_BYTES * 1e3 / (System.nanoTime() - startNanos),
           (double) (target.fetchedBytes() - fetchedBefore) / target.archived(BACKLOG, "bytes"));

@@ -57,7 +57,8 @@ final class ArchiveUploader {
    * @param row the object's row, still without version id and lock
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
-  record SealedObject(TopicRow before, TopicRow after, ObjectRow row, byte[] content, boolean full) {}
+  record SealedObject(
+      TopicRow before, TopicRow after, ObjectRow row, byte[] content, boolean full) {}
 
   ArchiveUploader(ArchiveContext context) {
     this.context = context;
@@ -130,20 +131,27 @@ final class ArchiveUploader {
             before.nextNumber(),
             context.catalog().store().generation(),
             (int) context.random().getAsLong());
-    byte[] content = builder.build(fullName(before.topic(), name), before.topic(), before.lastSha256());
-    ObjectRow row = new ObjectRow(
-        name,
-        "",
-        content.length,
-        ObjectChecksums.sha256(content),
-        blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow(),
-        blocks.stream().mapToLong(BlockEntry::lastStoreMs).max().orElseThrow(),
-        0,
-        ObjectRow.IN_USE,
-        Map.copyOf(marks));
+    byte[] content =
+        builder.build(fullName(before.topic(), name), before.topic(), before.lastSha256());
+    ObjectRow row =
+        new ObjectRow(
+            name,
+            "",
+            content.length,
+            ObjectChecksums.sha256(content),
+            blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow(),
+            blocks.stream().mapToLong(BlockEntry::lastStoreMs).max().orElseThrow(),
+            0,
+            ObjectRow.IN_USE,
+            Map.copyOf(marks));
     context.monitor().uploadsInFlight.add(name);
-    return Optional.of(new SealedObject(before, before.with(row).startingAt(starts), row, content,
-        builder.isFull(context.options().objectBytes(), 0)));
+    return Optional.of(
+        new SealedObject(
+            before,
+            before.with(row).startingAt(starts),
+            row,
+            content,
+            builder.isFull(context.options().objectBytes(), 0)));
   }
 
   /**
@@ -158,7 +166,10 @@ final class ArchiveUploader {
     ObjectLock lock = lockFor(topic);
     context.marker().extendLock(lock);
     long startMs = context.time().steadyMs();
-    StoredObject stored = context.bucket().putAfter(precondition, fullName(topic, object.row().name()), content, lock);
+    StoredObject stored =
+        context
+            .bucket()
+            .putAfter(precondition, fullName(topic, object.row().name()), content, lock);
     onStored.run();
     context.bucket().verify(stored, content);
     if (context.time().steadyMs() - startMs > MAX_FAST_TRANSFER.toMillis()) {
@@ -174,7 +185,11 @@ final class ArchiveUploader {
     String topic = object.before().topic();
     context.catalog().update(object.before(), object.after(), List.of(row.put(topic)));
     context.monitor().uploadedBytes.add(row.sizeBytes());
-    LOG.debug("archived object {} of topic {} with {} bytes", row.name().number(), topic, row.sizeBytes());
+    LOG.debug(
+        "archived object {} of topic {} with {} bytes",
+        row.name().number(),
+        topic,
+        row.sizeBytes());
   }
 
   /** Ends an upload. From then on, an object without a row counts as unknown. */

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The background thread that uploads messages and expires archived objects. In each round, the
- * topics with a due upload are served round-robin for a few seconds, so a large backlog does
- * not delay other topics. The thread is never interrupted, because an interrupt would close the
+ * topics with a due upload are served round-robin for a few seconds, so a large backlog does not
+ * delay other topics. The thread is never interrupted, because an interrupt would close the
  * engine's files.
  */
 final class ArchiveWorker {
@@ -158,8 +158,11 @@ final class ArchiveWorker {
     long endMs = context.time().steadyMs() + MAX_ROUND_DURATION.toMillis();
     long objectBytes = context.options().objectBytes();
     long dueBytes = due.stream().mapToLong(uploader::estimatedBytes).sum();
-    try (UploadPipeline pipeline = new UploadPipeline(uploader, context.catalog(), rejected, objectBytes);
-        ObjectCompressor compressor = new ObjectCompressor(context::localLog, context.monitor().compressionPriority, objectBytes, dueBytes)) {
+    try (UploadPipeline pipeline =
+            new UploadPipeline(uploader, context.catalog(), rejected, objectBytes);
+        ObjectCompressor compressor =
+            new ObjectCompressor(
+                context::localLog, context.monitor().compressionPriority, objectBytes, dueBytes)) {
       List<UploadBacklog> waiting = due;
       do {
         waiting =
@@ -175,7 +178,8 @@ final class ArchiveWorker {
    * Starts the upload of one object. Returns the topic's remaining backlog if another upload is
    * due.
    */
-  private Optional<UploadBacklog> submit(ObjectCompressor compressor, UploadPipeline pipeline, UploadBacklog backlog) {
+  private Optional<UploadBacklog> submit(
+      ObjectCompressor compressor, UploadPipeline pipeline, UploadBacklog backlog) {
     long startMs = context.time().steadyMs();
     if (!pipeline.awaitCapacity(backlog.topic()) || stopped.getCount() == 0) {
       return Optional.empty();

@@ -21,7 +21,8 @@ final class CompressionPriority {
   static final Duration DISK_PRESSURE_DURATION = Duration.ofMinutes(5);
 
   private final TimeSource time;
-  private final Semaphore equalShares = new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+  private final Semaphore equalShares =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   private volatile long lowUntilMs = Long.MIN_VALUE;
   private volatile long diskPressureEndMs = Long.MIN_VALUE;
 

@@ -99,14 +99,16 @@ final class ObjectCompressor implements AutoCloseable {
   private Optional<PlainBlock> readOldest(Queue<PendingQueue> oldestFirst) {
     PendingQueue next = oldestFirst.remove();
     long from = next.offsets().min();
-    try (MessageBatch batch = logs.apply(next.queue()).readRecordBatches(next.queue(), from, BLOCK)) {
+    try (MessageBatch batch =
+        logs.apply(next.queue()).readRecordBatches(next.queue(), from, BLOCK)) {
       if (batch.messages().isEmpty()) {
         return Optional.empty();
       }
       PlainBlock block = new PlainBlock(startingAt(from, batch.messages()));
       QueueBounds rest = new QueueBounds(block.endOffset(), next.offsets().max());
       if (rest.size() > 0) {
-        oldestFirst.add(new PendingQueue(next.queue(), rest, block.lastStoreMs(), next.firstBytes()));
+        oldestFirst.add(
+            new PendingQueue(next.queue(), rest, block.lastStoreMs(), next.firstBytes()));
       }
       return Optional.of(block);
     }

@@ -57,7 +57,10 @@ final class UploadPipeline implements AutoCloseable {
       TopicRow after, long sizeBytes, CompletableFuture<?> stored, CompletableFuture<?> ended) {}
 
   UploadPipeline(
-      ArchiveUploader uploader, ArchiveCatalog catalog, RejectedUploads rejected, long objectBytes) {
+      ArchiveUploader uploader,
+      ArchiveCatalog catalog,
+      RejectedUploads rejected,
+      long objectBytes) {
     this.uploader = uploader;
     this.catalog = catalog;
     this.rejected = rejected;
@@ -85,7 +88,8 @@ final class UploadPipeline implements AutoCloseable {
   /** Starts the transfer of an object. Returns false if the object has nothing new to upload. */
   boolean submit(String topic, ObjectBuilder builder) {
     CompletableFuture<?> done = CompletableFuture.allOf();
-    Upload previous = lastByTopic.getOrDefault(topic, new Upload(catalog.topic(topic), 0, done, done));
+    Upload previous =
+        lastByTopic.getOrDefault(topic, new Upload(catalog.topic(topic), 0, done, done));
     SealedObject object = uploader.seal(previous.after(), builder).orElse(null);
     if (object == null) {
       return false;
@@ -94,7 +98,9 @@ final class UploadPipeline implements AutoCloseable {
     CompletableFuture<ObjectRow> transfer =
         continuing(topic, uploader.isFast(topic) ? done : previous.ended())
             .thenApplyAsync(
-                _ -> uploader.transfer(object, continuing(topic, previous.stored()), () -> stored.complete(true)),
+                _ ->
+                    uploader.transfer(
+                        object, continuing(topic, previous.stored()), () -> stored.complete(true)),
                 UploadPipeline::startThread);
     allEnded =
         CompletableFuture.allOf(transfer, allEnded)

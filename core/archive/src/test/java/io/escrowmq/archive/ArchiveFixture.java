@@ -63,7 +63,8 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
     return options(bucket, lock, OBJECT_BYTES, topics);
   }
 
-  private static ArchiveOptions options(Bucket bucket, ObjectLock.Mode lock, long objectBytes, String... topics) {
+  private static ArchiveOptions options(
+      Bucket bucket, ObjectLock.Mode lock, long objectBytes, String... topics) {
     return new ArchiveOptions(
         "test:",
         () -> bucket,

@@ -72,13 +72,18 @@ final class ArchiveFormatTest {
   void theKeyTableHasTheKeysAndSequentialIdsOfARecordBatch() {
     RecordBatchBuilder batch = RecordBatchBuilder.withSequentialIds(0, "AB".repeat(16));
     for (String keys : List.of("a  b", "", "c")) {
-      batch.add(0, 0, MessageProperties.append("", MessageProperties.KEYS, keys), UTF_8.encode("x"));
+      batch.add(
+          0, 0, MessageProperties.append("", MessageProperties.KEYS, keys), UTF_8.encode("x"));
     }
-    Message envelope = SampleMessages.builder(ArchiveFixture.ORDERS_1, "").body(batch.build()).buildRecordBatch();
+    Message envelope =
+        SampleMessages.builder(ArchiveFixture.ORDERS_1, "").body(batch.build()).buildRecordBatch();
     ObjectBuilder builder = new ObjectBuilder();
-    Stream.of(envelope, MESSAGE).forEach(it -> builder.add(new PlainBlock(List.of(it)).compress(() -> {})));
+    Stream.of(envelope, MESSAGE)
+        .forEach(it -> builder.add(new PlainBlock(List.of(it)).compress(() -> {})));
     FaultyBucket bucket = new FaultyBucket();
-    ObjectReader reader = new ObjectReader(bucket, bucket.put(NAME, builder.build(NAME, "orders", Bytes.EMPTY), ObjectLock.NONE));
+    ObjectReader reader =
+        new ObjectReader(
+            bucket, bucket.put(NAME, builder.build(NAME, "orders", Bytes.EMPTY), ObjectLock.NONE));
 
     assertThat(List.of("a", "b", "c", "AB".repeat(16), "AB".repeat(15) + "AD", "", "k", "u"))
         .flatMap(key -> reader.blocksWithKey(reader.index(), key))

@@ -68,7 +68,8 @@ final class CompressionPriorityTest {
       AtomicInteger yields = new AtomicInteger();
 
       var _ =
-          new PlainBlock(archive.append(ArchiveFixture.ORDERS, 1)).compress(yields::incrementAndGet);
+          new PlainBlock(archive.append(ArchiveFixture.ORDERS, 1))
+              .compress(yields::incrementAndGet);
 
       assertThat(yields).hasValue(1);
     }

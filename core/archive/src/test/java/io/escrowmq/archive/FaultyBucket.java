@@ -32,7 +32,8 @@ public final class FaultyBucket implements Bucket {
   volatile Consumer<String> afterPut = _ -> {};
 
   @Override
-  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(
+      CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     beforeRequest.run();
     duringPut.accept(name);
     precondition.join();

@@ -76,16 +76,18 @@ final class S3BucketTest {
     content[content.length - 1] = 7;
     CompletableFuture<Boolean> precondition = new CompletableFuture<>();
     CompletableFuture<Integer> lastByte = new CompletableFuture<>();
-    server.createContext("/bucket/p/held", exchange -> {
-      try (exchange) {
-        exchange.getRequestBody().readNBytes(content.length - 1);
-        boolean _ = succeeds ? precondition.complete(true) : precondition.cancel(false);
-        lastByte.complete(exchange.getRequestBody().read());
-        exchange.sendResponseHeaders(200, -1);
-      } catch (IOException _) {
-        lastByte.complete(-1);
-      }
-    });
+    server.createContext(
+        "/bucket/p/held",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readNBytes(content.length - 1);
+            boolean _ = succeeds ? precondition.complete(true) : precondition.cancel(false);
+            lastByte.complete(exchange.getRequestBody().read());
+            exchange.sendResponseHeaders(200, -1);
+          } catch (IOException _) {
+            lastByte.complete(-1);
+          }
+        });
     Bucket bucket = bucket(false);
 
     if (succeeds) {

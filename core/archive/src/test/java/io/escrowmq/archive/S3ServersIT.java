@@ -104,7 +104,8 @@ final class S3ServersIT {
     CompletableFuture<?> failing = new CompletableFuture<>().orTimeout(200, TimeUnit.MILLISECONDS);
     assertThatThrownBy(() -> bucket.putAfter(failing, "held/aborted", content, ObjectLock.NONE))
         .hasCauseInstanceOf(TimeoutException.class);
-    CompletableFuture<?> late = new CompletableFuture<>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
+    CompletableFuture<?> late =
+        new CompletableFuture<>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
     bucket.verify(bucket.putAfter(late, "held/late", content, ObjectLock.NONE), content);
     assertThat(bucket.list("held/")).map(StoredObject::name).containsExactly("held/late");
   }

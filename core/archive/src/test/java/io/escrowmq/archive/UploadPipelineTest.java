@@ -93,11 +93,12 @@ final class UploadPipelineTest {
   @Test
   void noObjectIsRecordedAfterOneThatWasReadBackWrong() {
     whenPipelineIsFull(() -> {});
-    bucket.afterPut = name -> {
-      if (numberOf(name) == 2) {
-        bucket.flipByte(name);
-      }
-    };
+    bucket.afterPut =
+        name -> {
+          if (numberOf(name) == 2) {
+            bucket.flipByte(name);
+          }
+        };
     archive.storage.runRound(_ -> ArchiveTopicPolicy.DEFAULT);
 
     assertThat(archive.storage.admin().topics()).map(ArchivedTopic::messages).containsExactly(2L);
@@ -108,15 +109,18 @@ final class UploadPipelineTest {
 
   @Test
   void theObjectsOfAServerThatLostItsStoreAreExportedOnceAndCanBeDeleted() {
-    bucket.duringGet = name -> {
-      if (numberOf(name) == 1) {
-        awaitUntil(() -> archive.objects().size() == 1 + MAX_CONCURRENT_UPLOADS);
-        archive.engine.close();
-      }
-    };
-    assertThatThrownBy(() -> archive.pass(Duration.ZERO)).isInstanceOf(StorageException.Closed.class);
+    bucket.duringGet =
+        name -> {
+          if (numberOf(name) == 1) {
+            awaitUntil(() -> archive.objects().size() == 1 + MAX_CONCURRENT_UPLOADS);
+            archive.engine.close();
+          }
+        };
+    assertThatThrownBy(() -> archive.pass(Duration.ZERO))
+        .isInstanceOf(StorageException.Closed.class);
     bucket.duringGet = _ -> {};
-    assertThat(SearchResult.export(bucket)).isEqualTo(new SearchResult(sent.subList(0, 1 + MAX_CONCURRENT_UPLOADS), List.of()));
+    assertThat(SearchResult.export(bucket))
+        .isEqualTo(new SearchResult(sent.subList(0, 1 + MAX_CONCURRENT_UPLOADS), List.of()));
 
     archive.objectBytes *= 4;
     archive.restart("*");
@@ -152,12 +156,14 @@ final class UploadPipelineTest {
     archive.pass(Duration.ZERO);
 
     bucket.duringPut = _ -> started.incrementAndGet();
-    bucket.afterPut = _ -> {
-      // Once the next object is sealed, only the pipeline's rule keeps its transfer from starting.
-      var monitor = ((ArchivedMaintenance) archive.storage.maintenance()).context().monitor();
-      awaitUntil(() -> monitor.uploadsInFlight.size() > 1);
-      FaultyBucket.OUTAGE.run();
-    };
+    bucket.afterPut =
+        _ -> {
+          // Once the next object is sealed, only the pipeline's rule keeps its transfer from
+          // starting.
+          var monitor = ((ArchivedMaintenance) archive.storage.maintenance()).context().monitor();
+          awaitUntil(() -> monitor.uploadsInFlight.size() > 1);
+          FaultyBucket.OUTAGE.run();
+        };
     append(archive, 4);
     archive.pass(Duration.ZERO);
 
@@ -166,13 +172,14 @@ final class UploadPipelineTest {
 
   /** Stalls the transfer of object 1 until all others have started, and then runs the action. */
   private void whenPipelineIsFull(Runnable action) {
-    bucket.duringPut = name -> {
-      started.incrementAndGet();
-      if (numberOf(name) == 1) {
-        awaitUntil(() -> started.get() >= MAX_CONCURRENT_UPLOADS);
-        action.run();
-      }
-    };
+    bucket.duringPut =
+        name -> {
+          started.incrementAndGet();
+          if (numberOf(name) == 1) {
+            awaitUntil(() -> started.get() >= MAX_CONCURRENT_UPLOADS);
+            action.run();
+          }
+        };
   }
 
   private void assertComplete() {

@@ -23,7 +23,8 @@ public interface Bucket extends AutoCloseable {
    * precondition has succeeded. If the precondition fails, stores nothing and throws like {@link
    * CompletableFuture#join}.
    */
-  StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock);
+  StoredObject putAfter(
+      CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock);
 
   /** Returns exactly {@code length} bytes, at least one, from the given position of an object. */
   byte[] get(StoredObject object, long position, int length);

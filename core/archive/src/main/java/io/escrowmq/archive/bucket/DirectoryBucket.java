@@ -34,7 +34,8 @@ public record DirectoryBucket(Path root) implements Bucket {
   }
 
   @Override
-  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(
+      CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     if (lock.mode() != ObjectLock.Mode.OFF) {
       throw ArchiveException.refused(
           "a directory cannot lock objects", "Use an S3 bucket with object lock.");

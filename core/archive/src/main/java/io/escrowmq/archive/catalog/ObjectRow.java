@@ -56,7 +56,8 @@ public record ObjectRow(
 
   /** Returns a copy with this version id and end of the lock. */
   public ObjectRow storedAs(String id, long lockEndMs) {
-    return new ObjectRow(name, id, sizeBytes, sha256, firstStoreMs, lastStoreMs, lockEndMs, unusedSinceMs, marks);
+    return new ObjectRow(
+        name, id, sizeBytes, sha256, firstStoreMs, lastStoreMs, lockEndMs, unusedSinceMs, marks);
   }
 
   static Bytes key(String topic, long number) {

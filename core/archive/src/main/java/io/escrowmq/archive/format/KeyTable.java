@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Collects the keys and unique ids of a block's messages, and merges those of all blocks into an object's table. An entry is one number: a hash in the
- * upper 48 bits, and a block's number in the lower 16. Not thread-safe.
+ * Collects the keys and unique ids of a block's messages, and merges those of all blocks into an
+ * object's table. An entry is one number: a hash in the upper 48 bits, and a block's number in the
+ * lower 16. Not thread-safe.
  */
 final class KeyTable {
 
@@ -42,14 +43,17 @@ final class KeyTable {
     for (EntryCursor entry = batch.entries(); entry.next(); ) {
       String own = entry.propertiesText();
       if (batch.hasSequentialIds()) {
-        own = MessageProperties.append(own, MessageProperties.UNIQUE_KEY, batch.sequentialId(entry.index()));
+        own =
+            MessageProperties.append(
+                own, MessageProperties.UNIQUE_KEY, batch.sequentialId(entry.index()));
       }
       addProperties(own.concat(shared));
     }
   }
 
   private void addProperties(String text) {
-    for (String key : MessageProperties.find(text, MessageProperties.KEYS).orElse("").split(" ", -1)) {
+    for (String key :
+        MessageProperties.find(text, MessageProperties.KEYS).orElse("").split(" ", -1)) {
       if (!key.isEmpty()) {
         addKey(key);
       }

@@ -56,7 +56,8 @@ public final class S3Bucket implements Bucket {
   }
 
   @Override
-  public StoredObject putAfter(CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
+  public StoredObject putAfter(
+      CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
     Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", "application/octet-stream");
     // Always send Content-MD5: object lock requires the header, and some servers do not verify the

@@ -92,7 +92,8 @@ final class S3Transport implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> exchange(S3Request request, byte[] body, CompletableFuture<?> precondition) throws ExecutionException {
+  private HttpResponse<byte[]> exchange(
+      S3Request request, byte[] body, CompletableFuture<?> precondition) throws ExecutionException {
     CompletableFuture<HttpResponse<byte[]>> response =
         client.sendAsync(
             signed(request, body, publisherOf(body, precondition)),
