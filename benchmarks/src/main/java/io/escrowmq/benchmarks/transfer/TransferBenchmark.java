@@ -20,8 +20,8 @@ public final class TransferBenchmark {
       options of transfer:
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain (default: all)
-        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-shared, half, half-jdbc (the broker's store
-                             is in the database); on request also outbox-jdbc, and enqueue on PostgreSQL
+        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-shared, half, half-jdbc and outbox-jdbc (the
+                             broker's store is in the database); on request also enqueue on PostgreSQL
         --seconds N          measured time of each side in each part, in rounds of 2 s (default 8)
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)
@@ -57,7 +57,7 @@ public final class TransferBenchmark {
         BenchmarkSetup.chosen(
             setup.options(), "what", List.of("spread", "hot", "latency", "drain"));
     String sides =
-        setup.option("side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc");
+        setup.option("side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
     if (!postgres && sideNames.contains("enqueue")) {
       throw new IllegalArgumentException("--side enqueue needs --database postgresql");

@@ -120,6 +120,14 @@ final class TransferRounds {
       baselines.forEach(name -> setup.print(" %14.2f", figure(sum) / figure(sum(name))));
     }
     setup.print("%n");
+    for (RunningSide side : sides) {
+      String onDatabase = side.name() + TransferSides.JDBC_SUFFIX;
+      if (results.containsKey(onDatabase)) {
+        setup.print(
+            "  ratio %.2f: %s with the store in the database to the commitlog%n",
+            figure(sum(onDatabase)) / figure(sum(side.name())), side.name());
+      }
+    }
   }
 
   private LoadResult sum(String side) {

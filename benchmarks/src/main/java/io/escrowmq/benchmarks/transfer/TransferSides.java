@@ -33,6 +33,9 @@ final class TransferSides implements AutoCloseable {
           "outbox-jdbc",
           "enqueue");
 
+  /** Marks a side whose broker has its store in the banks' database. */
+  static final String JDBC_SUFFIX = "-jdbc";
+
   private final BenchmarkSetup setup;
   private final BankDatabase database;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -88,7 +91,7 @@ final class TransferSides implements AutoCloseable {
 
   private RunningSide withStarter(String name, BankLedger ledger) {
     List<String> settings = List.of();
-    if (name.endsWith("-jdbc")) {
+    if (name.endsWith(JDBC_SUFFIX)) {
       settings =
           List.of(
               "--escrowmq.storage.type=jdbc",
