@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectionFactory {
 
+  /** The role of the connection that modifies a store. */
+  public static final String WRITER = "writer";
+
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionFactory.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 

@@ -248,7 +248,7 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
       PreparedStatement statement, List<ColumnType> types, @Nullable Object[] row)
       throws SQLException {
     for (int column = 0; column < row.length; column++) {
-      set(statement, column + 1, types.get(column), row[column]);
+      BoundStatementExecutor.set(statement, column + 1, types.get(column), row[column]);
     }
   }
 

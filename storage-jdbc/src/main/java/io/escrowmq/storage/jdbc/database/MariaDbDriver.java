@@ -59,6 +59,9 @@ record MariaDbDriver() implements DatabaseDriver {
     // As in other databases, row counts include all matched rows, whether or not they changed.
     properties.setProperty("useAffectedRows", "false");
     properties.setProperty("allowLocalInfile", "false");
+    if (role.equals(ConnectionFactory.WRITER)) {
+      properties.setProperty("allowMultiQueries", "true");
+    }
     return properties;
   }
 

@@ -1,5 +1,9 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
@@ -45,8 +49,7 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
 
   /** Executes the statement for every row, and returns the number of changed rows. */
   int execute(BulkStatement statement, List<@Nullable Object[]> rows) throws SQLException {
-    String sql =
-        statement.equals(BulkStatement.PUT_ROW) ? MySqlFamilyDialect.PUT_ROW : statement.byRow();
+    String sql = sqlOf(statement);
     int changed = 0;
     // Fill only a quarter of the packet with raw values, because a hexadecimal literal is twice as
     // long as its value.
@@ -60,73 +63,72 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
     return changed;
   }
 
-  private int executePacket(String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
-      throws SQLException {
-    Matcher insert = INSERT.matcher(sql);
-    if (insert.matches()) {
-      return executeRepeated(insert.group(1), insert.group(2), ",", types, rows);
-    }
-    Matcher delete = DELETE.matcher(sql);
-    if (delete.matches()) {
-      return executeRepeated(delete.group(1), "(" + delete.group(2) + ")", " or ", types, rows);
-    }
-    Matcher byKey = BY_KEY.matcher(sql);
-    if (rows.size() > 1 && byKey.matches() && !types.contains(ColumnType.TEXT)) {
-      return executeCases(byKey.group(1), byKey.group(2), rows);
-    }
-    int changed = 0;
-    for (@Nullable Object[] row : rows) {
-      changed += executePrepared(sql, types, Collections.singletonList(row));
-    }
-    return changed;
+  /** Returns one statement for all rows, unless they are so many that {@link #execute} is faster. */
+  static Optional<BoundStatement> bind(BulkStatement statement, List<@Nullable Object[]> rows) {
+    return rows.size() > MAX_CASE_ROWS ? Optional.empty()
+        : Optional.of(extended(sqlOf(statement), statement.types(), rows));
+  }
+
+  private static String sqlOf(BulkStatement statement) {
+    return statement.equals(BulkStatement.PUT_ROW) ? MySqlFamilyDialect.PUT_ROW : statement.byRow();
   }
 
   /**
-   * Repeats a part of the statement for each row. Larger numbers of rows are split into powers of
-   * two, so that the driver can reuse its prepared statements.
+   * Splits larger numbers of rows into powers of two, so that the driver can reuse its prepared
+   * statements. Statements with {@code case} expressions have literals, and are not prepared.
    */
-  private int executeRepeated(
-      String start,
-      String part,
-      String separator,
-      List<ColumnType> types,
-      List<@Nullable Object[]> rows)
+  private int executePacket(String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
       throws SQLException {
+    boolean cases = !INSERT.matcher(sql).matches() && !DELETE.matcher(sql).matches();
     int changed = 0;
     int from = 0;
     while (from < rows.size()) {
-      int left = Math.min(rows.size() - from, MAX_PREPARED_ROWS);
-      int count = left <= MAX_EXACT_ROWS ? left : Integer.highestOneBit(left);
-      String sql = start + String.join(separator, Collections.nCopies(count, part));
-      changed += executePrepared(sql, types, rows.subList(from, from + count));
+      int left = Math.min(rows.size() - from, cases ? MAX_CASE_ROWS : MAX_PREPARED_ROWS);
+      int count = cases || left <= MAX_EXACT_ROWS ? left : Integer.highestOneBit(left);
+      changed += send(extended(sql, types, rows.subList(from, from + count)));
       from += count;
     }
     return changed;
   }
 
-  private int executePrepared(String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      int index = 1;
-      for (@Nullable Object[] row : rows) {
-        for (int column = 0; column < row.length; column++) {
-          MySqlFamilyDialect.set(statement, index++, types.get(column), row[column]);
-        }
-      }
-      return statement.executeUpdate();
+  private int send(BoundStatement statement) throws SQLException {
+    if (!statement.values().isEmpty()) {
+      return BoundStatementExecutor.execute(connection, statement);
+    }
+    try (Statement text = connection.createStatement()) {
+      return text.executeUpdate(statement.sql());
     }
   }
 
-  private int executeCases(String start, String key, List<@Nullable Object[]> rows)
-      throws SQLException {
-    int changed = 0;
-    try (Statement statement = connection.createStatement()) {
-      for (int from = 0; from < rows.size(); from += MAX_CASE_ROWS) {
-        int to = Math.min(from + MAX_CASE_ROWS, rows.size());
-        changed += statement.executeUpdate(withCases(start, key, rows.subList(from, to)));
-      }
+  private static BoundStatement extended(String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
+    if (rows.size() == 1) {
+      return repeated("", sql, "", types, rows);
     }
-    return changed;
+    Matcher insert = INSERT.matcher(sql);
+    if (insert.matches()) {
+      return repeated(insert.group(1), insert.group(2), ",", types, rows);
+    }
+    Matcher delete = DELETE.matcher(sql);
+    Matcher byKey = BY_KEY.matcher(sql);
+    if (delete.matches()) {
+      return repeated(delete.group(1), "(" + delete.group(2) + ")", " or ", types, rows);
+    }
+    if (!byKey.matches()) {
+      throw new IllegalArgumentException("the statement cannot be extended to many rows: " + sql);
+    }
+    return BoundStatement.of(withCases(byKey.group(1), byKey.group(2), rows));
+  }
+
+  /** Repeats a part of the statement for each row. */
+  private static BoundStatement repeated(String start, String part, String separator, List<ColumnType> types, List<@Nullable Object[]> rows) {
+    List<ColumnType> allTypes = new ArrayList<>(rows.size() * types.size());
+    List<@Nullable Object> values = new ArrayList<>(rows.size() * types.size());
+    for (@Nullable Object[] row : rows) {
+      allTypes.addAll(types);
+      values.addAll(Arrays.asList(row));
+    }
+    String sql = start + String.join(separator, Collections.nCopies(rows.size(), part));
+    return new BoundStatement(sql, allTypes, values);
   }
 
   /**

@@ -147,7 +147,5 @@ final class MySqlDialect extends MySqlFamilyDialect {
     return isDistributed() ? Optional.empty() : Optional.of(MySqlSettings.of(handle));
   }
 
-  private boolean isDistributed() {
-    return product.kind() != DatabaseProduct.Kind.MYSQL;
-  }
+  
 }

@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.Mishap;
@@ -27,6 +30,13 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   private static final int MIN_PACKET_BYTES = 8 << 20;
   private static final int PACKET_SLACK_BYTES = 4096;
   private static final int MAX_PARAMETERS = 256;
+  private static final int SHARED_REQUEST_BYTES = 256 << 10;
+
+  /**
+   * Makes MariaDB Connector/J write the values into the text, because the database cannot prepare
+   * several statements at once.
+   */
+  private static final String CLIENT_PREPARE = "/*client prepare*/";
 
   final DatabaseProduct product;
 
@@ -35,6 +45,8 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
    * value that any database accepts.
    */
   private volatile int packetBytes = 1024;
+
+  private volatile boolean multipleStatements;
 
   MySqlFamilyDialect(DatabaseProduct product) {
     this.product = product;
@@ -51,6 +63,41 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     packetBytes = (int) Math.min(number(handle, "max_allowed_packet"), 1 << 30);
+    multipleStatements = !isDistributed() && acceptsMultipleStatements(handle);
+  }
+
+  /** Whether the product is TiDB or OceanBase. */
+  final boolean isDistributed() {
+    return product.kind() == DatabaseProduct.Kind.TIDB || product.kind() == DatabaseProduct.Kind.OCEANBASE;
+  }
+
+  /** Returns false if the URL or a proxy forbids several statements in one request. */
+  private boolean acceptsMultipleStatements(Handle handle) throws SQLException {
+    BoundStatement nothing = BoundStatement.of("do 1");
+    try {
+      return executeTogether(handle, List.of(nothing, nothing))[1] == 0;
+    } catch (SQLException e) {
+      if (SqlFailure.of(e) == SqlFailure.LOST) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  @Override
+  public final Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    return MySqlBulkExecutor.bind(bulkStatement, rows);
+  }
+
+  /** Leaves room in the packet for escapes, hexadecimal literals and repeated keys. */
+  @Override
+  public final int sharedRequestBytes() {
+    return multipleStatements ? Math.min(packetBytes / 8, SHARED_REQUEST_BYTES) : 0;
+  }
+
+  @Override
+  public final int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
+    return BoundStatementExecutor.execute(handle.getConnection(), statements.size() > 1 || multipleStatements ? CLIENT_PREPARE : "", statements);
   }
 
   /**
@@ -153,17 +200,6 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
       case UUID id -> "x'" + HexFormat.of().formatHex(HoldIdCodec.bytes(id)) + "'";
       case null, default -> throw new IllegalStateException("no literal for " + value);
     };
-  }
-
-  static void set(PreparedStatement statement, int index, ColumnType type, @Nullable Object value)
-      throws SQLException {
-    switch (type) {
-      case TEXT -> statement.setString(index, (String) value);
-      case BYTES -> statement.setBytes(index, (byte[]) value);
-      case UUID -> statement.setBytes(index, HoldIdCodec.bytes((UUID) requireNonNull(value)));
-      case INT -> statement.setInt(index, (Integer) requireNonNull(value));
-      case LONG -> statement.setLong(index, (Long) requireNonNull(value));
-    }
   }
 
   static long number(Handle handle, String variable) {

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
@@ -56,13 +57,27 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   @Override
-  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
-    String sql = OWN_SQL.getOrDefault(bulkStatement, bulkStatement.fromArrays());
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows) throws SQLException {
     int changed = 0;
     for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, PACKET_BYTES)) {
-      changed += ArrayRows.execute(handle, sql, bulkStatement.types(), packet);
+      changed += BoundStatementExecutor.execute(handle.getConnection(), arrays(bulkStatement, packet));
     }
     return changed;
+  }
+
+  @Override
+  public Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    return Optional.of(arrays(bulkStatement, rows));
+  }
+
+  @Override
+  public int sharedRequestBytes() {
+    return POSTGRES.sharedRequestBytes();
+  }
+
+  private static BoundStatement arrays(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    String sql = OWN_SQL.getOrDefault(bulkStatement, bulkStatement.fromArrays());
+    return ArrayRows.bind(sql, bulkStatement.types(), rows);
   }
 
   /**

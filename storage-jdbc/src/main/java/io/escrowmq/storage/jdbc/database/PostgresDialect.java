@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
@@ -14,12 +16,13 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 32 or more
- * rows use {@code copy}, which takes one more round trip but half the time per row.
+ * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 128 or more
+ * rows use {@code copy}, which takes two more round trips but half the time per row.
  */
 record PostgresDialect() implements SqlDialect {
 
-  private static final int MIN_COPY_ROWS = 32;
+  private static final int MIN_COPY_ROWS = 128;
+  private static final int SHARED_REQUEST_BYTES = 1 << 20;
 
   @Override
   public String vendor() {
@@ -41,12 +44,25 @@ record PostgresDialect() implements SqlDialect {
   @Override
   public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
-    if (bulkStatement.target().isPresent() && rows.size() >= MIN_COPY_ROWS) {
-      String sql = "copy " + bulkStatement.target().get() + " from stdin (format binary)";
+    Optional<BoundStatement> arrays = bind(bulkStatement, rows);
+ if (arrays.isEmpty()) {
+      String sql = "copy " + bulkStatement.target().orElseThrow() + " from stdin (format binary)";
       // COPY is an API of the driver, for which Jdbi has no statement type.
       return CopyRows.execute(handle.getConnection(), sql, rows);
     }
-    return ArrayRows.execute(handle, bulkStatement.fromArrays(), bulkStatement.types(), rows);
+    return BoundStatementExecutor.execute(handle.getConnection(), arrays.get());
+  }
+
+  @Override
+  public Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    boolean copied = bulkStatement.target().isPresent() && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES);
+    return copied ? Optional.empty()
+        : Optional.of(ArrayRows.bind(bulkStatement.fromArrays(), bulkStatement.types(), rows));
+  }
+
+  @Override
+  public int sharedRequestBytes() {
+    return SHARED_REQUEST_BYTES;
   }
 
   /**
@@ -99,8 +115,8 @@ record PostgresDialect() implements SqlDialect {
   }
 
   @Override
-  public void relaxDurability(Handle handle) {
-    handle.execute("set local synchronous_commit = off");
+  public Optional<BoundStatement> relaxedDurability() {
+    return Optional.of(BoundStatement.of("set local synchronous_commit = off"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
@@ -67,6 +68,27 @@ public sealed interface SqlDialect
       throws SQLException;
 
   /**
+   * Returns one statement for all rows, which can share a request with other statements. Returns
+   * empty if the rows need {@link #execute}, or are faster with it.
+   */
+  default Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the maximum size of the rows of statements that share a request, in bytes; 0 if the
+   * writer's connection accepts only one statement per request.
+   */
+  default int sharedRequestBytes() {
+    return 0;
+  }
+
+  /** Executes statements in one request, and returns the number of rows that each has changed. */
+  default int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
+    return BoundStatementExecutor.execute(handle.getConnection(), "", statements);
+  }
+
+  /**
    * Throws {@code Unavailable}, with a remedy, if the server is an unsupported product or too old.
    */
   default void requireSupported(Handle handle) throws SQLException {}
@@ -118,10 +140,11 @@ public sealed interface SqlDialect
   }
 
   /**
-   * Lets the current transaction commit without waiting for the disk, if the database supports
-   * that.
+   * Returns the statement that lets the current transaction commit without waiting for the disk, if the database has one.
    */
-  default void relaxDurability(Handle handle) {}
+  default Optional<BoundStatement> relaxedDurability() {
+    return Optional.empty();
+  }
 
   /** Makes a commit as durable as requested if the commit alone did not. */
   default void ensureDurability(Handle handle, boolean durable) {}

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.rows;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -7,24 +8,22 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** Executes a statement for many rows on PostgreSQL, with one array parameter per column. */
+/** Binds a statement for many rows on PostgreSQL, with one array parameter per column. */
 public final class ArrayRows {
 
   private ArrayRows() {}
 
   /**
-   * Executes a statement, and returns the number of changed rows.
+   * Returns the statement with its arrays.
    *
    * @param sql a statement in the form of {@link BulkStatement#fromArrays}
    */
-  public static int execute(
-      Handle handle, String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
-    Update update = handle.createUpdate(withTable(sql, types));
+  public static BoundStatement bind(String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
+    List<@Nullable Object> arrays = new ArrayList<>(types.size());
     for (int column = 0; column < types.size(); column++) {
-      ColumnType type = types.get(column);
-      update.bind(column, type.array(column(type, rows, column)));
+      arrays.add(column(types.get(column), rows, column));
     }
-    return update.execute();
+    return new BoundStatement(withTable(sql, types), types, arrays);
   }
 
   private static String withTable(String sql, List<ColumnType> types) {
@@ -34,7 +33,7 @@ public final class ArrayRows {
       marks.add("?::" + types.get(i).postgres() + "[]");
       names.add("a" + i);
     }
-    return String.format(sql, marks.toString() + names);
+    return sql.replace("%s", marks.toString() + names);
   }
 
   private static @Nullable Object[] column(

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 public record BulkStatement(
     String byRow, String fromArrays, Optional<String> target, List<ColumnType> types) {
 
-  private static final Pattern INTO = Pattern.compile("^(insert into )?\\w+");
+  private static final String INSERT_INTO = "insert into ";
 
   public static final BulkStatement INSERT_QUEUE =
       insert(
@@ -114,17 +114,20 @@ public record BulkStatement(
   public static final BulkStatement DELETE_ROW =
       new BulkStatement(
           "delete from mq_row where table_name = ? and row_key = ?",
-          "delete from mq_row r using %s where r.table_name = a0 and r.row_key = a1",
+          "delete from mq_row where ctid = any(array(select l.place from %s cross join lateral"
+ + " (select ctid as place from mq_row where table_name = a0 and row_key = a1 offset 0) l))",
           Optional.empty(),
           List.of(ColumnType.TEXT, ColumnType.BYTES));
 
   /** Returns the same insert for a partition of the table. */
   public BulkStatement into(String part) {
     return new BulkStatement(
-        INTO.matcher(byRow).replaceFirst("$1" + part),
-        INTO.matcher(fromArrays).replaceFirst("$1" + part),
-        target.map(table -> INTO.matcher(table).replaceFirst(part)),
-        types);
+        withTable(byRow, INSERT_INTO.length(), part), withTable(fromArrays, INSERT_INTO.length(), part),
+ target.map(table -> withTable(table, 0, part)), types);
+  }
+
+  private static String withTable(String sql, int nameAt, String table) {
+    return sql.substring(0, nameAt) + table + sql.substring(sql.indexOf(' ', nameAt));
   }
 
   private static BulkStatement copied(String table, String definition) {
@@ -137,7 +140,7 @@ public record BulkStatement(
   private static BulkStatement insert(String table, String definition) {
     ColumnList columnList = ColumnList.of(definition);
     int count = columnList.names().size();
-    String into = "insert into " + table + " (" + String.join(", ", columnList.names()) + ") ";
+    String into = INSERT_INTO + table + " (" + String.join(", ", columnList.names()) + ") ";
     String marks = String.join(", ", Collections.nCopies(count, "?"));
     String aliases =
         IntStream.range(0, count).mapToObj(i -> "a" + i).collect(Collectors.joining(", "));

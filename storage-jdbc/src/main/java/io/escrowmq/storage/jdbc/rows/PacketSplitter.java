@@ -29,6 +29,15 @@ public final class PacketSplitter {
     return parts;
   }
 
+  /** Returns an upper bound of the rows' size in a packet. */
+  public static long bytes(List<@Nullable Object[]> rows) {
+    long bytes = 0;
+    for (@Nullable Object[] row : rows) {
+      bytes += bytes(row);
+    }
+    return bytes;
+  }
+
   /** Returns an upper bound of a row's size in a packet. */
   public static int bytes(@Nullable Object[] row) {
     int bytes = VALUE_BYTES * row.length;

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param mutations the original mutations; read their messages from {@code rows}, which has copies
  * @param rows the message of each append and hold; null for other mutations
  * @param durable whether the commit must reach the disk
+ * @param patient whether the batch may wait briefly for another batch
  * @param bytes the total size of messages, keys and values
  * @param intakeRows the intake rows that are deleted in the same transaction
  */
 public record PreparedBatch(
     List<Mutation> mutations,
     List<@Nullable MessageRow> rows,
-    boolean durable,
+    boolean durable, boolean patient,
     long bytes,
     Optional<IntakeRowsToDelete> intakeRows) {
 
@@ -44,7 +45,7 @@ public record PreparedBatch(
     return new PreparedBatch(
         batch.mutations(),
         Arrays.asList(rows),
-        durability != Durability.WRITTEN,
+        durability != Durability.WRITTEN, batch.patient(),
         bytes,
         Optional.empty());
   }
@@ -60,7 +61,7 @@ public record PreparedBatch(
 
   /** Returns a copy that also deletes the given intake rows. */
   public PreparedBatch withIntakeRows(IntakeRowsToDelete rowsOfIntake) {
-    return new PreparedBatch(mutations, rows, durable, bytes, Optional.of(rowsOfIntake));
+    return new PreparedBatch(mutations, rows, durable, patient, bytes, Optional.of(rowsOfIntake));
   }
 
   /** Returns the message of the mutation at the index, which must be an append or a hold. */

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import java.util.Set;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -115,8 +116,8 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
   }
 
   private Outcome append(Head head, MessageRow row, long storeMs) {
-    MessageRow.Fields fields = row.fields();
-    return append(head, row, null, storeMs, fields.sizeBytes(), fields.properties());
+    
+    return append(head, row, null, storeMs, row.fields().sizeBytes(), row.hashes());
   }
 
   private Outcome append(
@@ -125,12 +126,12 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
       @Nullable HoldId hold,
       long storeMs,
       int sizeBytes,
-      String properties) {
+      Set<Long> hashes) {
     long offset = head.next++;
     long position = ++overlay.counters.lastPosition;
     overlay.counters.visibleMessages++;
     overlay.counters.visibleBytes += sizeBytes;
-    overlay.visible.add(new Visible(head, offset, position, storeMs, message, hold, properties));
+    overlay.visible.add(new Visible(head, offset, position, storeMs, message, hold, hashes));
     return Outcome.appended(offset, position);
   }
 
@@ -150,7 +151,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
       return Outcome.of(known);
     }
     overlay.head(entry.queue());
-    state.held = new HeldRow(entry, row.fields().sizeBytes(), row.fields().properties(), row);
+    state.held = new HeldRow(entry, row.fields().sizeBytes(), row::hashes, row);
     state.decision = HoldStatus.UNKNOWN;
     overlay.counters.holds++;
     return Outcome.APPLIED;
@@ -169,7 +170,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
             held.message() == null ? id : null,
             overlay.counters.storeMs,
             held.sizeBytes(),
-            held.properties());
+            held.hashes().get());
     decide(
         state,
         new HoldStatus(
@@ -203,7 +204,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
     }
     HoldEntry entry =
         held.entry().rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
-    state.held = new HeldRow(entry, held.sizeBytes(), held.properties(), held.message());
+    state.held = new HeldRow(entry, held.sizeBytes(), held.hashes(), held.message());
     return Outcome.APPLIED;
   }
 

@@ -29,17 +29,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the changes of one group commit to the database, with one set-based statement per table.
  */
-record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
+record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry) {
   /**
    * Writes all changes except the commit's row in {@code mq_group}, which {@link WriterSession}
    * writes.
    */
   void write(GroupOverlay overlay) throws SQLException {
-    writeHeads(overlay);
+    verifyAssumptions(overlay);
+writeHeads(overlay);
     writeMessages(overlay);
     writeIds(overlay);
     writeRows(overlay);
-    trim(overlay);
+    pipeline.flush();
+trim(overlay);
+  }
+
+  /**
+   * Verifies that the decisions and rows which were assumed to be absent do not exist. Unlike a query, a delete
+   * reports a row count on every database; if the count is not 0, the transaction is rolled back.
+   * The primary key of {@code mq_hold} verifies that new ids are not held.
+   */
+  private void verifyAssumptions(GroupOverlay overlay) throws SQLException {
+    List<@Nullable Object[]> ids = new ArrayList<>();
+    overlay.assumedNew.forEach(id -> ids.add(values(HoldIdCodec.uuid(id))));
+    pipeline.add(BulkStatement.DELETE_DECISION, ids, 0);
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    overlay.assumedAbsent.forEach(row -> rows.add(values(row.table(), row.key().toArray())));
+    pipeline.add(BulkStatement.DELETE_ROW, rows, 0);
   }
 
   /**
@@ -56,8 +72,8 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
         changed.add(values(head.min, head.next, head.id));
       }
     }
-    execute(BulkStatement.INSERT_QUEUE, fresh);
-    execute(BulkStatement.TRIM_QUEUE, changed);
+    pipeline.add(BulkStatement.INSERT_QUEUE, fresh);
+    pipeline.add(BulkStatement.TRIM_QUEUE, changed);
   }
 
   private void writeMessages(GroupOverlay overlay) throws SQLException {
@@ -81,27 +97,23 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
                 visible.storeMs(),
                 HoldIdCodec.uuid(visible.hold())));
       }
-      hashes(visible).forEach(hash -> keys.add(values(hash, visible.position())));
+      visible.hashes().forEach(hash -> keys.add(values(hash, visible.position())));
     }
     // All messages of a group commit belong to one partition. Inserting into that partition
     // directly saves the database from routing each row.
     Optional<JdbcBucket> bucket = bucketRegistry.of(overlay.visible.getFirst().position());
     if (bucket.isPresent() && bucket.get().contains(overlay.visible.getLast().position())) {
-      execute(BulkStatement.INSERT_MESSAGE.into(bucket.get().messages()), messages);
-      execute(BulkStatement.RELEASE.into(bucket.get().messages()), releases);
-      execute(BulkStatement.INSERT_KEY.into(bucket.get().keys()), keys);
+      pipeline.add(BulkStatement.INSERT_MESSAGE.into(bucket.get().messages()), messages);
+      pipeline.add(BulkStatement.RELEASE.into(bucket.get().messages()), releases);
+      pipeline.add(BulkStatement.INSERT_KEY.into(bucket.get().keys()), keys);
     } else {
-      execute(BulkStatement.INSERT_MESSAGE, messages);
-      execute(BulkStatement.RELEASE, releases);
-      execute(BulkStatement.INSERT_KEY, keys);
+      pipeline.add(BulkStatement.INSERT_MESSAGE, messages);
+      pipeline.add(BulkStatement.RELEASE, releases);
+      pipeline.add(BulkStatement.INSERT_KEY, keys);
     }
   }
 
-  private static Set<Long> hashes(Visible visible) {
-    return visible.message() == null
-        ? IndexHash.all(visible.head().queue.topic(), PropertiesJson.read(visible.properties()))
-        : visible.message().hashes();
-  }
+  
 
   private void writeIds(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> gone = new ArrayList<>();
@@ -130,11 +142,11 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
         writeDecision(id, state, replaced, decided);
       }
     }
-    execute(BulkStatement.DELETE_HOLD, gone);
-    execute(BulkStatement.RESCHEDULE, changed);
-    execute(BulkStatement.INSERT_HOLD, fresh);
-    execute(BulkStatement.DELETE_DECISION, replaced);
-    execute(BulkStatement.INSERT_DECISION, decided);
+    pipeline.add(BulkStatement.DELETE_HOLD, gone);
+    pipeline.add(BulkStatement.RESCHEDULE, changed);
+    pipeline.add(BulkStatement.INSERT_HOLD, fresh);
+    pipeline.add(BulkStatement.DELETE_DECISION, replaced);
+    pipeline.add(BulkStatement.INSERT_DECISION, decided);
   }
 
   private static @Nullable Object[] fresh(GroupOverlay overlay, HeldRow held) {
@@ -190,8 +202,8 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
         put.add(values(table, key, row.value.toArray(), row.version));
       }
     }
-    dialectExecute(BulkStatement.DELETE_ROW, deleted);
-    dialectExecute(BulkStatement.PUT_ROW, put);
+    pipeline.add(BulkStatement.DELETE_ROW, deleted, StatementPipeline.ANY_COUNT);
+    pipeline.add(BulkStatement.PUT_ROW, put, StatementPipeline.ANY_COUNT);
   }
 
   /**
@@ -206,21 +218,6 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
             TrimmedMessages.deletePage(handle, overlay.counters, head.id, 0, head.min, room).rows();
       }
     }
-  }
-
-  /** Executes a statement that must change exactly as many rows as it was given. */
-  private void execute(BulkStatement bulkStatement, List<@Nullable Object[]> rows)
-      throws SQLException {
-    int changed = dialectExecute(bulkStatement, rows);
-    if (changed != rows.size()) {
-      throw new StoreTakenOverException(
-          "a write expected to change " + rows.size() + " rows and changed " + changed);
-    }
-  }
-
-  private int dialectExecute(BulkStatement bulkStatement, List<@Nullable Object[]> rows)
-      throws SQLException {
-    return rows.isEmpty() ? 0 : dialect.execute(handle, bulkStatement, rows);
   }
 
   private static @Nullable Object[] values(@Nullable Object... values) {

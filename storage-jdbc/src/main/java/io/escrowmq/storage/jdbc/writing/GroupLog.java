@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import java.util.List;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
@@ -46,9 +48,8 @@ record GroupLog(Handle handle, SqlDialect dialect) {
           + " fetch first 1 rows only";
   private static final String WRITE_IF_NEXT =
       "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
-          + " visible_messages, visible_bytes, holds) select next_no, :epoch, :position, :version,"
-          + " :queueId, :storeMs, :messages, :bytes, :holds from (<nextGroupNumber>) g"
-          + " where next_no = :groupNo";
+          + " visible_messages, visible_bytes, holds) select next_no, ?, ?, ?, ?, ?, ?, ?, ?"
+ + " from (%s) g where next_no = ?";
 
   /**
    * Deletes old rows. The lower bound keeps the database from scanning rows that were deleted
@@ -103,30 +104,28 @@ record GroupLog(Handle handle, SqlDialect dialect) {
       throw new StoreTakenOverException(
           "group " + counters.lastGroup + " cannot be written with epoch " + epoch);
     }
+    trim(counters);
+  }
+
+  /** Returns the insert of {@link #add}, which changes no row if the number is not the next. */
+  BoundStatement insertion(long epoch, StoreCounters counters) {
+    return BoundStatement.of(WRITE_IF_NEXT.replace("%s", dialect.nextGroupNumber()), epoch,
+        counters.lastPosition, counters.lastVersion, counters.lastQueueId, counters.storeMs,
+        counters.visibleMessages, counters.visibleBytes, counters.holds, counters.lastGroup);
+  }
+
+  /** Deletes old rows if that is due after the insertion of this group. */
+  void trim(StoreCounters counters) {
     if (counters.lastGroup % TRIM_STEP == 0) {
       handle.execute(
           TRIM, counters.lastGroup - MIN_KEPT_ROWS - TRIM_STEP, counters.lastGroup - MIN_KEPT_ROWS);
     }
   }
 
-  private boolean insert(long epoch, StoreCounters counters) {
+  private boolean insert(long epoch, StoreCounters counters) throws SQLException {
     try {
-      int added =
-          handle
-              .createUpdate(WRITE_IF_NEXT)
-              .define("nextGroupNumber", dialect.nextGroupNumber())
-              .bind("groupNo", counters.lastGroup)
-              .bind("epoch", epoch)
-              .bind("position", counters.lastPosition)
-              .bind("version", counters.lastVersion)
-              .bind("queueId", counters.lastQueueId)
-              .bind("storeMs", counters.storeMs)
-              .bind("messages", counters.visibleMessages)
-              .bind("bytes", counters.visibleBytes)
-              .bind("holds", counters.holds)
-              .execute();
-      return added == 1;
-    } catch (JdbiException e) {
+      return dialect.executeTogether(handle, List.of(insertion(epoch, counters)))[0] == 1;
+    } catch (SQLException e) {
       if (SqlFailure.isDuplicate(e)) {
         return false;
       }

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.spi.storage.Mutation;
+import java.util.Set;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -22,10 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class GroupOverlay {
 
   final StoreCounters counters;
+ final GroupReadSet readSet = new GroupReadSet();
   final Map<QueueId, Head> heads = new LinkedHashMap<>();
   final Map<HoldId, IdState> ids = new LinkedHashMap<>();
   final Map<RowKey, RowState> rows = new LinkedHashMap<>();
   final List<Visible> visible = new ArrayList<>();
+
+  /** The ids that were assumed to be neither held nor decided, which the write must verify. */
+  final List<HoldId> assumedNew = new ArrayList<>();
+
+  /** The rows that were assumed to be absent, which the write must verify. */
+  final List<RowKey> assumedAbsent = new ArrayList<>();
+
   private final QueueHeadCache committed;
 
   GroupOverlay(StoreCounters counters, QueueHeadCache committed) {
@@ -46,7 +56,7 @@ final class GroupOverlay {
       long storeMs,
       @Nullable MessageRow message,
       @Nullable HoldId hold,
-      String properties) {}
+      Set<Long> hashes) {}
 
   /** The state of a queue before and after the group. */
   static final class Head {
@@ -102,16 +112,23 @@ final class GroupOverlay {
       this.held = held;
       this.decision = decision;
     }
+
+    /** Whether the id was held or decided before the group. */
+    boolean wasUsed() {
+      return heldBefore != null || decisionBefore.state() != HoldStatus.State.UNKNOWN;
+    }
   }
 
   /** The state of a table row after the group. Version 0 means absent. */
   static final class RowState {
-    long version;
+    final boolean existedBefore;
+long version;
     @Nullable Bytes value;
     boolean changed;
 
     RowState(long version, @Nullable Bytes value) {
-      this.version = version;
+      this.existedBefore = version != Mutation.Require.ABSENT;
+this.version = version;
       this.value = value;
     }
   }
@@ -144,7 +161,7 @@ final class GroupOverlay {
     return heads.containsKey(queue) || committed.find(queue) != null ? head(queue) : null;
   }
 
-  /** Returns the state of a hold id, which {@link GroupPrefetcher} must have loaded. */
+  /** Returns the state of a hold id, which must be in the {@link GroupReadSet}. */
   IdState id(HoldId id) {
     IdState state = ids.get(id);
     if (state == null) {
@@ -154,7 +171,7 @@ final class GroupOverlay {
   }
 
   /**
-   * Returns the state of a table row. A row that {@link GroupPrefetcher} did not load appears
+   * Returns the state of a table row. A row outside the {@link GroupReadSet} appears
    * absent, which is harmless because only preconditions read rows.
    */
   RowState row(RowKey key) {

@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.storage.jdbc.rows.PropertiesJson;
+import io.escrowmq.storage.jdbc.rows.IndexHash;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -37,12 +40,18 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
           + TableOwnership.TABLE
           + "' then row_value end as lease from mq_row where table_name = ? and <oneOf>";
 
-  void fill(GroupOverlay overlay, List<WriterJob.Write> group) {
+  /** Reads the part of the overlay's read set that the overlay does not have yet. */
+  void fill(GroupOverlay overlay) {
     Set<HoldId> ids = new LinkedHashSet<>();
+    for (HoldId id : overlay.readSet.ids.keySet()) {
+      if (!overlay.ids.containsKey(id)) {
+        ids.add(id);
+      }
+    }
     Map<String, Set<Bytes>> rows = new LinkedHashMap<>();
-    for (WriterJob.Write job : group) {
-      for (Mutation mutation : job.batch().mutations()) {
-        collect(mutation, ids, rows);
+    for (RowKey row : overlay.readSet.rows.keySet()) {
+      if (!overlay.rows.containsKey(row)) {
+        rows.computeIfAbsent(row.table(), _ -> new HashSet<>()).add(row.key());
       }
     }
     if (!ids.isEmpty()) {
@@ -50,29 +59,6 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
     }
     for (Map.Entry<String, Set<Bytes>> table : rows.entrySet()) {
       readRows(overlay, table.getKey(), table.getValue());
-    }
-  }
-
-  private static void collect(Mutation mutation, Set<HoldId> ids, Map<String, Set<Bytes>> rows) {
-    switch (mutation) {
-      case Mutation.Hold hold -> ids.add(hold.id());
-      case Mutation.Release release -> ids.add(release.id());
-      case Mutation.Discard discard -> ids.add(discard.id());
-      case Mutation.Reschedule reschedule -> ids.add(reschedule.id());
-      case Mutation.RequireHeld requireHeld -> ids.add(requireHeld.id());
-      case Mutation.Require require ->
-          rows.computeIfAbsent(require.table(), ignored -> new HashSet<>()).add(require.key());
-      case Mutation.Fence fence ->
-          rows.computeIfAbsent(TableOwnership.TABLE, ignored -> new HashSet<>())
-              .add(TableOwnership.keyOf(fence.scope()));
-      case Mutation.Restore.Held held -> ids.add(held.entry().id());
-      case Mutation.Restore.Decided decided -> ids.add(decided.id());
-      case Mutation.Restore.Begin ignored -> {}
-      case Mutation.Restore.Visible ignored -> {}
-      case Mutation.Append ignored -> {}
-      case Mutation.Put ignored -> {}
-      case Mutation.Delete ignored -> {}
-      case Mutation.Trim ignored -> {}
     }
   }
 
@@ -95,11 +81,10 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
   }
 
   private HeldRow held(ResultSet row) throws SQLException {
-    return new HeldRow(
-        HeldRow.entry(row, queueHeadCache),
-        row.getInt("size_bytes"),
-        row.getString("properties"),
-        null);
+    HoldEntry entry = HeldRow.entry(row, queueHeadCache);
+    String properties = row.getString("properties");
+    return new HeldRow(entry, row.getInt("size_bytes"),
+        () -> IndexHash.all(entry.queue().topic(), PropertiesJson.read(properties)), null);
   }
 
   private void readRows(GroupOverlay overlay, String table, Set<Bytes> keys) {

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import java.util.Set;
+import java.util.function.Supplier;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
@@ -12,11 +14,11 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A held message during a group commit. The properties, as JSON, are needed to index the message
+ * A held message during a group commit. The hashes are needed to index the message
  * when it is released. {@code message} is null if the message is already in the database.
  */
 public record HeldRow(
-    HoldEntry entry, int sizeBytes, String properties, @Nullable MessageRow message) {
+    HoldEntry entry, int sizeBytes, Supplier<Set<Long>> hashes, @Nullable MessageRow message) {
 
   /** Reads a row of {@code mq_hold} without its message. */
   public static HoldEntry entry(ResultSet row, QueueHeadCache queueHeadCache) throws SQLException {

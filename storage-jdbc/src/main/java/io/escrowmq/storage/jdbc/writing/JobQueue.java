@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import org.jspecify.annotations.Nullable;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import java.time.Duration;
@@ -20,12 +21,23 @@ public final class JobQueue {
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(20);
 
+  /** How long patient batches wait to share the commit of a batch that a client waits for. */
+  private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+ private static final int MAX_LINGERING_BATCHES = 64;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();
   private final Deque<WriterJob> pending = new ArrayDeque<>();
   private final JdbcOptions options;
   private long pendingBytes;
   private boolean closed;
+
+  /** When the newest batch was accepted, if that batch is patient. */
+  private @Nullable Long patientAcceptedNs;
+
+  /** Whether the last patient batch had a successor in time. Otherwise, lingering only delays. */
+  private boolean lingers;
 
   public JobQueue(JdbcOptions options) {
     this.options = options;
@@ -50,6 +62,12 @@ public final class JobQueue {
       }
       pendingBytes += job.bytes();
       pending.add(job);
+      if (job instanceof WriterJob.Write write) {
+        if (patientAcceptedNs != null) {
+          lingers = write.acceptedNs() - patientAcceptedNs < LINGER_NS;
+        }
+        patientAcceptedNs = write.batch().patient() ? write.acceptedNs() : null;
+      }
       arrived.signal();
     } finally {
       lock.unlock();
@@ -81,6 +99,10 @@ public final class JobQueue {
     try {
       long leftNs = TimeUnit.MILLISECONDS.toNanos(waitMs);
       while (pending.isEmpty() && !closed && leftNs > 0) {
+        leftNs = arrived.awaitNanos(leftNs);
+      }
+      leftNs = lingers ? LINGER_NS : 0;
+      while (leftNs > 0 && !closed && hasOnlyPatientBatches()) {
         leftNs = arrived.awaitNanos(leftNs);
       }
       return group();
@@ -147,6 +169,18 @@ public final class JobQueue {
     } finally {
       lock.unlock();
     }
+  }
+
+  private boolean hasOnlyPatientBatches() {
+    if (pending.size() > MAX_LINGERING_BATCHES) {
+      return false;
+    }
+    for (WriterJob job : pending) {
+      if (!(job instanceof WriterJob.Write write && write.batch().patient())) {
+        return false;
+      }
+    }
+    return !pending.isEmpty();
   }
 
   private List<WriterJob> group() {

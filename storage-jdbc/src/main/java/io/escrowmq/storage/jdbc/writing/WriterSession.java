@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import org.jspecify.annotations.Nullable;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -39,7 +42,8 @@ public final class WriterSession {
   private final RewindDetector rewindDetector;
   private final GroupLog groups;
   private final InitialState initial;
-  private StoreCounters counters;
+  private final WriterStateCache stateCache = new WriterStateCache();
+private StoreCounters counters;
 
   private WriterSession(
       Handle handle,
@@ -111,7 +115,7 @@ public final class WriterSession {
   private static WriterSession open(
       StoreOwnershipGuard ownership, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
       throws SQLException {
-    Handle handle = ownership.connectionFactory().open("writer");
+    Handle handle = ownership.connectionFactory().open(ConnectionFactory.WRITER);
     try {
       SqlDialect dialect = ownership.connectionFactory().dialect();
       GroupLog groups = new GroupLog(handle, dialect);
@@ -199,21 +203,57 @@ public final class WriterSession {
     initial.rotation.createNextIfDue(this, nowNs);
   }
 
-  /** Executes the group in a transaction that is not committed yet. */
+  /**
+   * Executes the group in a transaction that is not committed yet. The group is first evaluated
+   * against the {@link WriterStateCache}. Unless the database confirms that state, the group is
+   * evaluated again against the tables.
+   */
   public PreparedGroup prepare(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
     primary.verify(handle.getConnection());
-    GroupOverlay overlay = new GroupOverlay(counters.copy(), queueHeadCache);
-    boolean durable = group.stream().anyMatch(job -> job.batch().durable());
-    if (!durable) {
-      dialect.relaxDurability(handle);
+    PreparedGroup prepared = prepareFromCache(group, clockMs, decisions);
+    if (prepared == null) {
+      rollback();
+      prepared = evaluate(newOverlay(group), group, clockMs, decisions);
+      flush(prepared, false);
     }
+    // A failure here is a certain rollback, unlike one in the commit.
+    primary.verifyCommit(handle.getConnection());
+    return prepared;
+  }
+
+  /** Returns null if the database has not confirmed the cached state. */
+  private @Nullable PreparedGroup prepareFromCache(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions) throws SQLException {
+    GroupOverlay overlay = newOverlay(group);
+    boolean cached = stateCache.fill(overlay);
+    PreparedGroup prepared = evaluate(overlay, group, clockMs, decisions);
+    try {
+      flush(prepared, true);
+    } catch (SQLException | JdbiException e) {
+      if (e instanceof StoreTakenOverException || SqlFailure.isDuplicate(e)) {
+        return null;
+      }
+      throw e;
+    }
+    // A group without changes does not pass the fence.
+    return cached && !prepared.changes() ? null : prepared;
+  }
+
+  private GroupOverlay newOverlay(List<WriterJob.Write> group) {
+    GroupOverlay overlay = new GroupOverlay(counters.copy(), queueHeadCache);
+    group.forEach(job -> overlay.readSet.add(job.batch().mutations()));
     initial.rotation.rotateIfFull(overlay.counters);
-    new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay, group);
+    return overlay;
+  }
+
+  private PreparedGroup evaluate(GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions) throws SQLException {
+    new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay);
     GroupBatchEvaluator work = new GroupBatchEvaluator(overlay, clockMs, decisions);
     List<BatchResult> results = new ArrayList<>(group.size());
-    boolean changes = false;
+    boolean durable = false;
+boolean changes = false;
     for (WriterJob.Write job : group) {
+ durable |= job.batch().durable();
       try {
         WriteReceipt receipt = work.apply(job.batch());
         changes |= receipt.applied();
@@ -225,23 +265,40 @@ public final class WriterSession {
         results.add(new BatchResult.Refusal(fenced));
       }
     }
-    if (changes) {
-      GroupFlusher groupFlusher = new GroupFlusher(handle, dialect, bucketRegistry);
-      if (overlay.hasTrimmedQueue()) {
-        // Deleting messages changes the counters, so they are written last.
-        groupFlusher.write(overlay);
-        write(overlay.counters);
-      } else {
-        // Writes the counters first, so that a writer that has lost the store fails before it sends
-        // all the data.
-        write(overlay.counters);
-        groupFlusher.write(overlay);
-      }
-    }
-    // A failure here is a certain rollback, unlike one in the commit.
-    primary.verifyCommit(handle.getConnection());
     return new PreparedGroup(
         overlay, group, results, changes, durable, changes && isSignificant(overlay, durable));
+  }
+
+  /**
+   * Writes the group's changes and its row of the {@link GroupLog}.
+   *
+   * @param together whether that row shares a request with the changes. The error of such a request
+   *     does not show whether the store was taken over or a batch was refused
+   */
+  private void flush(PreparedGroup prepared, boolean together) throws SQLException {
+    if (!prepared.changes()) {
+      return;
+    }
+    GroupOverlay overlay = prepared.overlay();
+    StatementPipeline pipeline = new StatementPipeline(handle, dialect);
+    Optional<BoundStatement> relaxed = prepared.durable() ? Optional.empty() : dialect.relaxedDurability();
+    if (relaxed.isPresent()) {
+      pipeline.add(relaxed.get(), StatementPipeline.ANY_COUNT);
+    }
+    GroupFlusher groupFlusher = new GroupFlusher(handle, pipeline, bucketRegistry);
+    if (overlay.hasTrimmedQueue()) {
+      // Deleting messages changes the counters, so they are written last.
+      groupFlusher.write(overlay);
+      write(overlay.counters);
+    } else if (together) {
+      overlay.counters.lastGroup++;
+      pipeline.add(groups.insertion(epoch(), overlay.counters), 1);
+      groupFlusher.write(overlay);
+      groups.trim(overlay.counters);
+    } else {
+      write(overlay.counters);
+      groupFlusher.write(overlay);
+    }
   }
 
   private boolean isSignificant(GroupOverlay overlay, boolean durable) {
@@ -250,7 +307,8 @@ public final class WriterSession {
 
   public void commit(PreparedGroup preparedGroup) throws SQLException {
     commit();
-    if (preparedGroup.changes()) {
+ stateCache.update(preparedGroup.overlay());
+ if (preparedGroup.changes()) {
       dialect.ensureDurability(handle, preparedGroup.durable());
       counters = preparedGroup.overlay().counters;
       initial.rotation.written(preparedGroup.overlay());

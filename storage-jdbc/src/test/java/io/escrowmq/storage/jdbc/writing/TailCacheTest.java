@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
@@ -161,7 +162,7 @@ class TailCacheTest {
     IdState state = new IdState(null, HoldStatus.UNKNOWN);
     MessageRow row = MessageRow.of(SampleMessages.message(QUEUE, text));
     HoldEntry entry = new HoldEntry(HOLD, QUEUE, HoldKind.TRANSACTION, 1, 1, Bytes.EMPTY);
-    state.held = new HeldRow(entry, 1, "{}", row);
+    state.held = new HeldRow(entry, 1, row::hashes, row);
     overlay.ids.put(HOLD, state);
     return overlay;
   }
@@ -180,7 +181,7 @@ class TailCacheTest {
   private void show(
       GroupOverlay overlay, QueueId queue, @Nullable MessageRow row, @Nullable HoldId hold) {
     Head head = overlay.head(queue);
-    overlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, "{}"));
+    overlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, Set.of()));
     queueHeadCache.publish(Map.of(queue, head.after()));
   }
 
