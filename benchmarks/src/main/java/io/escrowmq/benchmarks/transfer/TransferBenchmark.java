@@ -1,6 +1,7 @@
 package io.escrowmq.benchmarks.transfer;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.KafkaModule;
@@ -68,7 +69,7 @@ public final class TransferBenchmark {
   public void run() throws Exception {
     KafkaModule.configureLogging(setup.directory());
     System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
-    try (BankDatabase database = postgres ? BankDatabase.postgres() : BankDatabase.mySql();
+    try (BenchmarkDatabase database = postgres ? BenchmarkDatabase.postgres() : BenchmarkDatabase.mySql();
         TransferSides sides = new TransferSides(setup, database)) {
       if (!parts.equals(List.of("drain"))) {
         List<RunningSide> running = new ArrayList<>();

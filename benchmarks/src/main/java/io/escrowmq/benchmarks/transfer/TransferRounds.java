@@ -91,9 +91,7 @@ final class TransferRounds {
   private CpuNanos cpuNanos(RunningSide side) {
     return new CpuNanos(
         BenchmarkProcesses.ownCpuTime().toNanos(),
-        Stream.concat(Stream.of(database), database.children())
-            .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-            .sum(),
+        BenchmarkProcesses.cpuNanosWithChildren(database),
         side.broker() == null ? 0 : BenchmarkProcesses.cpuNanos(side.broker()));
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.transfer;
 
+import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.KafkaModule;
 import io.escrowmq.benchmarks.harness.ServerFlags;
@@ -37,7 +38,7 @@ final class TransferSides implements AutoCloseable {
   static final String JDBC_SUFFIX = "-jdbc";
 
   private final BenchmarkSetup setup;
-  private final BankDatabase database;
+  private final BenchmarkDatabase database;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final Map<List<String>, ServerProcess> serversBySettings = new HashMap<>();
   private @Nullable PeerBroker kafka;
@@ -46,7 +47,7 @@ final class TransferSides implements AutoCloseable {
   record RunningSide(
       String name, BankLedger ledger, TransferService service, @Nullable ProcessHandle broker) {}
 
-  TransferSides(BenchmarkSetup setup, BankDatabase database) {
+  TransferSides(BenchmarkSetup setup, BenchmarkDatabase database) {
     this.setup = setup;
     this.database = database;
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
+import java.sql.Statement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
@@ -24,8 +26,7 @@ final class BoundStatementExecutor {
   }
 
   /**
-   * Executes the statements in order until one fails, and returns the number of rows that each has
-   * changed.
+   * Executes the statements in order until one fails, and returns the number of rows that each has changed or selected.
    *
    * @param prefix the text before the first statement
    */
@@ -40,13 +41,23 @@ final class BoundStatementExecutor {
           set(request, index++, statement.types().get(i), statement.values().get(i));
         }
       }
-      request.execute();
+      boolean isQuery = request.execute();
       int[] changed = new int[statements.size()];
       for (int i = 0; i < changed.length; i++) {
-        changed[i] = request.getUpdateCount();
-        request.getMoreResults();
+        changed[i] = isQuery ? countRows(request) : request.getUpdateCount();
+ isQuery = request.getMoreResults();
       }
       return changed;
+    }
+  }
+
+  private static int countRows(Statement query) throws SQLException {
+    try (ResultSet rows = query.getResultSet()) {
+      int count = 0;
+      while (rows.next()) {
+        count++;
+      }
+      return count;
     }
   }
 

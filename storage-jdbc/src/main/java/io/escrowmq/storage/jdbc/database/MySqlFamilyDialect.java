@@ -96,6 +96,12 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   }
 
   @Override
+  public final Optional<BoundStatement> readOnlyQuery() {
+    String query = "select 1 from dual where concat(@@global.read_only) not in ('OFF', '0')";
+    return multipleStatements ? Optional.of(BoundStatement.of(query)) : Optional.empty();
+  }
+
+  @Override
   public final int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
     return BoundStatementExecutor.execute(handle.getConnection(), statements.size() > 1 || multipleStatements ? CLIENT_PREPARE : "", statements);
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import org.jdbi.v3.core.Handle;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.TimeSource;
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrimaryConnector {
 
   private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+ private static final BoundStatement COMMIT = BoundStatement.of("commit");
 
   private final DatabaseDriver driver;
   private final DriverConnections.Connector connector;
@@ -140,15 +143,44 @@ public final class PrimaryConnector {
    * lack a commit that was concurrent with the switchover.
    */
   public void verifyCommit(Connection connection) throws SQLException {
-    SessionState session = sessionOf(connection);
-    if (session.bypassesReadOnly == null) {
-      session.bypassesReadOnly = driver.mayBypassReadOnly(connection);
-    }
-    if (session.bypassesReadOnly) {
+    if (bypassesReadOnly(connection)) {
       check(connection);
     } else {
       requireWritable(driver.reportedReadOnlyReason(connection));
     }
+  }
+
+  /**
+   * Returns a query that the writer can add to a request, to save the round trip of {@link
+   * #verifyCommit}. That method is then needed only if the query selects a row.
+   */
+  public Optional<BoundStatement> commitCheck(Connection writer, SqlDialect dialect) throws SQLException {
+    return bypassesReadOnly(writer) ? dialect.readOnlyQuery() : Optional.empty();
+  }
+
+  /** Commits the writer's transaction, and verifies afterwards that the host accepts writes. */
+  public void commit(Handle writer, SqlDialect dialect) throws SQLException {
+    Connection connection = writer.getConnection();
+    Optional<BoundStatement> check = commitCheck(connection, dialect);
+    if (check.isEmpty()) {
+      connection.commit();
+    }
+    try {
+      if (check.isEmpty() || dialect.executeTogether(writer, List.of(COMMIT, check.get()))[1] != 0) {
+        verifyCommit(connection);
+      }
+    } catch (SQLException e) {
+      // Report an unknown outcome, so that no caller takes this failure for a rollback.
+      throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
+    }
+  }
+
+  private boolean bypassesReadOnly(Connection connection) throws SQLException {
+    SessionState session = sessionOf(connection);
+    if (session.bypassesReadOnly == null) {
+      session.bypassesReadOnly = driver.mayBypassReadOnly(connection);
+    }
+    return session.bypassesReadOnly;
   }
 
   private void check(Connection connection) throws SQLException {

@@ -83,7 +83,12 @@ public sealed interface SqlDialect
     return 0;
   }
 
-  /** Executes statements in one request, and returns the number of rows that each has changed. */
+  /** Returns a query that selects a row if the host has become read-only, if such a query can share a request. */
+  default Optional<BoundStatement> readOnlyQuery() {
+    return Optional.empty();
+  }
+
+  /** Executes statements in one request, and returns the number of rows that each has changed or selected. */
   default int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
     return BoundStatementExecutor.execute(handle.getConnection(), "", statements);
   }

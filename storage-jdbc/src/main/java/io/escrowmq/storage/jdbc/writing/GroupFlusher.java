@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry) {
   /**
-   * Writes all changes except the commit's row in {@code mq_group}, which {@link WriterSession}
-   * writes.
+   * Adds all changes to the pipeline, except the commit's row in {@code mq_group}. The caller must flush the pipeline.
    */
   void write(GroupOverlay overlay) throws SQLException {
     verifyAssumptions(overlay);
@@ -40,8 +39,10 @@ writeHeads(overlay);
     writeMessages(overlay);
     writeIds(overlay);
     writeRows(overlay);
-    pipeline.flush();
+    if (overlay.hasTrimmedQueue()) {
+pipeline.flush();
 trim(overlay);
+}
   }
 
   /**

@@ -114,7 +114,7 @@ record GroupLog(Handle handle, SqlDialect dialect) {
         counters.visibleMessages, counters.visibleBytes, counters.holds, counters.lastGroup);
   }
 
-  /** Deletes old rows if that is due after the insertion of this group. */
+  /** Deletes old rows if that is due in this group. */
   void trim(StoreCounters counters) {
     if (counters.lastGroup % TRIM_STEP == 0) {
       handle.execute(

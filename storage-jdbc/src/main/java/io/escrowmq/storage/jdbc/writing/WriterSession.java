@@ -146,7 +146,7 @@ private StoreCounters counters;
       }
       ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
       ownership.beforeFirstCommit(newest.nextEpoch());
-      commitOnPrimary(handle, ownership.connectionFactory().primary());
+      ownership.connectionFactory().primary().commit(handle, dialect);
       dialect.ensureDurability(handle, true);
       if (ownership.isRewound()) {
         throw new StoreRewoundException(true);
@@ -217,8 +217,7 @@ private StoreCounters counters;
       prepared = evaluate(newOverlay(group), group, clockMs, decisions);
       flush(prepared, false);
     }
-    // A failure here is a certain rollback, unlike one in the commit.
-    primary.verifyCommit(handle.getConnection());
+    
     return prepared;
   }
 
@@ -272,11 +271,11 @@ boolean changes = false;
   /**
    * Writes the group's changes and its row of the {@link GroupLog}.
    *
-   * @param together whether that row shares a request with the changes. The error of such a request
-   *     does not show whether the store was taken over or a batch was refused
+   * @param together whether that row and the check of the host share a request with the changes. The error of such a request does not show which of the three has failed
    */
   private void flush(PreparedGroup prepared, boolean together) throws SQLException {
     if (!prepared.changes()) {
+ primary.verifyCommit(handle.getConnection());
       return;
     }
     GroupOverlay overlay = prepared.overlay();
@@ -292,12 +291,21 @@ boolean changes = false;
       write(overlay.counters);
     } else if (together) {
       overlay.counters.lastGroup++;
+      groups.trim(overlay.counters);
       pipeline.add(groups.insertion(epoch(), overlay.counters), 1);
       groupFlusher.write(overlay);
-      groups.trim(overlay.counters);
     } else {
       write(overlay.counters);
       groupFlusher.write(overlay);
+    }
+    // A failure of the host's check is a certain rollback here, unlike one in the commit.
+    Optional<BoundStatement> check = primary.commitCheck(handle.getConnection(), dialect);
+    if (together && check.isPresent()) {
+      pipeline.add(check.get(), 0);
+      pipeline.flush();
+    } else {
+      pipeline.flush();
+      primary.verifyCommit(handle.getConnection());
     }
   }
 
@@ -337,22 +345,12 @@ boolean changes = false;
    */
   private void commit() throws SQLException {
     try {
-      commitOnPrimary(handle, primary);
+      primary.commit(handle, dialect);
     } catch (SQLException e) {
       if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isRolledBack(e)) {
         throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
       }
       throw e;
-    }
-  }
-
-  private static void commitOnPrimary(Handle handle, PrimaryConnector primary) throws SQLException {
-    handle.getConnection().commit();
-    try {
-      primary.verifyCommit(handle.getConnection());
-    } catch (SQLException e) {
-      // Report an unknown outcome, so that no caller takes this failure for a rollback.
-      throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
     }
   }
 
