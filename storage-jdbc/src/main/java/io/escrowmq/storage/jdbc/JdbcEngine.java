@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -111,9 +112,10 @@ final class JdbcEngine implements AutoCloseable {
             new RetentionDeleter(cache, settings.decisionRetention()),
             healthTracker,
             clock);
-    this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask);
+    StallLog stalls = new StallLog(time::nanos);
+this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask, stalls);
     GroupCommitWriter.WriterDependencies writerContext =
-        new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, time);
+        new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, stalls, time);
     GroupCommitWriter work =
         new GroupCommitWriter(ownership, session, cache, jobs, receiptDispatcher, writerContext);
     this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);

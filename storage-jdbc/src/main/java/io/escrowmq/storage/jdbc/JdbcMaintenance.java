@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -26,7 +27,7 @@ record JdbcMaintenance(
     OwnerCache cache,
     JobQueue jobs,
     StoreHealthTracker healthTracker,
-    JdbcRetentionTask jdbcRetentionTask)
+    JdbcRetentionTask jdbcRetentionTask, StallLog stallLog)
     implements Maintenance {
 
   private static final int PAGE = 256;
@@ -48,6 +49,11 @@ record JdbcMaintenance(
   @Override
   public Optional<RetentionClock> clock() {
     return Optional.of(jdbcRetentionTask.clock());
+  }
+
+  @Override
+  public Optional<StallLog> stalls() {
+    return Optional.of(stallLog);
   }
 
   /** Does nothing, because the database bounds its own recovery time. */

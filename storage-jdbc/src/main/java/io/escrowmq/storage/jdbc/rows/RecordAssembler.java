@@ -66,7 +66,8 @@ public final class RecordAssembler {
     if (exact != null) {
       record = joined(exact, body, row.getInt(first + 5));
     } else {
-      record =
+ String json = row.getString(first + 8);
+ record =
           rebuilt(
               queue,
               new MessageRow.Fields(
@@ -78,9 +79,10 @@ public final class RecordAssembler {
                   row.getInt(first + 5),
                   row.getInt(first + 6),
                   row.getLong(first + 7),
-                  row.getString(first + 8),
+                  json,
                   row.getInt(first + 9)),
-              ByteBuffer.wrap(body));
+              PropertiesJson.toText(json),
+ByteBuffer.wrap(body));
     }
     if (record.limit() != row.getInt(first)) {
       throw new SQLException(
@@ -103,9 +105,12 @@ public final class RecordAssembler {
     }
   }
 
-  /** Whether these fields and the body reproduce the record byte for byte. */
-  boolean isRebuilt(Message record, MessageRow.Fields fields) {
-    return rebuilt(record.queueId(), fields, record.body()).equals(record.bytes());
+  /** Whether these fields and the body reproduce the record byte for byte.
+ *
+ * @param propertiesText the text form of the properties in the fields' JSON
+ */
+  boolean isRebuilt(Message record, MessageRow.Fields fields, String propertiesText) {
+    return rebuilt(record.queueId(), fields, propertiesText, record.body()).equals(record.bytes());
   }
 
   /** Returns the offset of the body in a message with these system flags. */
@@ -113,14 +118,14 @@ public final class RecordAssembler {
     return MessageFormat.bodyLengthAt(systemFlag) + Integer.BYTES;
   }
 
-  private ByteBuffer rebuilt(QueueId queue, MessageRow.Fields fields, ByteBuffer body) {
+  private ByteBuffer rebuilt(QueueId queue, MessageRow.Fields fields, String propertiesText, ByteBuffer body) {
     if (!queue.equals(lastQueue)) {
       topic = queue.topic().getBytes(UTF_8);
       lastQueue = queue;
     }
     byte[] bornHost = born.encoded(fields.bornHost());
     byte[] storeHost = stored.encoded(fields.storeHost());
-    byte[] properties = PropertiesJson.toText(fields.properties()).getBytes(UTF_8);
+    byte[] properties = propertiesText.getBytes(UTF_8);
     boolean wide = topic.length > MAX_V1_TOPIC_BYTES;
     int fixed = V4_FIXED + 4 - 16 + bornHost.length + storeHost.length;
     int lengths = (wide ? Short.BYTES : Byte.BYTES) + Short.BYTES;

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
@@ -35,7 +37,8 @@ public final class GroupCommitWriter implements Runnable {
   private final ReceiptDispatcher receiptDispatcher;
   private final StoreHealthTracker healthTracker;
   private final WriteDeadlineWatchdog watchdog;
-  private final TimeSource time;
+  private final StallLog stalls;
+private final TimeSource time;
   private @Nullable WriterSession session;
 
   /** Whether writes keep failing, so that a new session must pass a {@link WriteProbe}. */
@@ -66,12 +69,13 @@ public final class GroupCommitWriter implements Runnable {
     this.receiptDispatcher = receiptDispatcher;
     this.healthTracker = dependencies.healthTracker();
     this.watchdog = dependencies.watchdog();
-    this.time = dependencies.time();
+    this.stalls = dependencies.stalls();
+this.time = dependencies.time();
   }
 
-  /** The writer's dependencies: the store's health, the watchdog and the clock. */
+  /** The writer's dependencies: the store's health, the watchdog, the stall log and the clock. */
   public record WriterDependencies(
-      StoreHealthTracker healthTracker, WriteDeadlineWatchdog watchdog, TimeSource time) {}
+      StoreHealthTracker healthTracker, WriteDeadlineWatchdog watchdog, StallLog stalls, TimeSource time) {}
 
   @Override
   public void run() {
@@ -81,6 +85,7 @@ public final class GroupCommitWriter implements Runnable {
       reconnect();
       List<WriterJob> group = jobs.take(session == null && !needsProbe ? RECONNECT_MS : IDLE_MS);
       watchdog.workStarted(group);
+ long startNs = stalls.start();
       try {
         work(group);
         heartbeatIfDue();
@@ -90,7 +95,8 @@ public final class GroupCommitWriter implements Runnable {
         onConnectionLost(e);
         group.forEach(job -> job.fail(e));
       } finally {
-        watchdog.workFinished();
+        stalls.end(StallCause.DATABASE, startNs);
+watchdog.workFinished();
       }
     }
     WriterSession last = session;
@@ -168,7 +174,8 @@ public final class GroupCommitWriter implements Runnable {
       fail(group, SqlFailure.notWritten(healthTracker.reason()));
       return;
     }
-    PreparedGroup preparedGroup;
+    long startNs = stalls.start();
+PreparedGroup preparedGroup;
     try {
       open.createNextBucketIfDue(time.nanos());
       preparedGroup = open.prepare(group, time.nowMs(), cache.decisions());
@@ -184,9 +191,10 @@ public final class GroupCommitWriter implements Runnable {
       } else {
         resolveInDoubtCommit(preparedGroup, open, SqlFailure.unwrap(e), attempt);
       }
-      return;
-    }
-    finish(preparedGroup);
+      return; }
+ // The receipts' callbacks look up the cause of their delay.
+ stalls.end(StallCause.DATABASE, startNs);
+ finish(preparedGroup);
   }
 
   /**

@@ -126,6 +126,18 @@ class MessageRowTest {
   }
 
   @Test
+  void jsonPreservesEveryCharacter() {
+    StringBuilder text = new StringBuilder("\uD83D\uDE00");
+    for (int c = 0; c <= Character.MAX_VALUE; c++) {
+      text.append(Character.isSurrogate((char) c) ? ' ' : (char) c);
+    }
+    Map<String, String> properties = Map.of(text.toString(), text.toString());
+
+    assertThat(PropertiesJson.toText(PropertiesJson.write(properties)))
+        .isEqualTo(MessageProperties.format(properties));
+  }
+
+  @Test
   void propertiesAreJsonForPeople() {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("b", "2");
