@@ -4,9 +4,8 @@
  *
  * <p><b>Where to start.</b> {@code JdbcStorage} assembles the components. A write is prepared on
  * the caller's thread and enters {@code JobQueue}. {@code GroupCommitWriter}, a single thread,
- * takes all pending writes as one group. {@code GroupBatchEvaluator} evaluates each batch against
- * rows read in the same transaction, and {@code GroupFlusher} writes the group with a few set-based
- * statements and one commit. {@code WriterSession} is the writer's connection and represents
+ * takes all pending writes as one group. {@code GroupBatchEvaluator} evaluates each batch against the holds and rows in {@code WriterStateCache} or in the database, and {@code GroupFlusher} writes the group with a few set-based
+ * statements, which share a request ({@code StatementPipeline}), and one commit. {@code WriterSession} is the writer's connection and represents
  * ownership of the store. Every transaction adds the row of its group to {@code mq_group} ({@code
  * GroupLog}). That insert fails if another server has advanced the store, which fences a former
  * owner, and after a lost connection the row shows whether the commit happened. Reads go through

@@ -77,7 +77,7 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
 
   private static BoundStatement arrays(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
     String sql = OWN_SQL.getOrDefault(bulkStatement, bulkStatement.fromArrays());
-    return ArrayRows.bind(sql, bulkStatement.types(), rows);
+    return ArrayRows.bind(sql, ArrayRows.inFromClause(bulkStatement.types()), bulkStatement.types(), rows);
   }
 
   /**

@@ -16,12 +16,12 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 128 or more
- * rows use {@code copy}, which takes two more round trips but half the time per row.
+ * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 256 or more
+ * rows use {@code copy}, which takes two more round trips but less time per row.
  */
 record PostgresDialect() implements SqlDialect {
 
-  private static final int MIN_COPY_ROWS = 128;
+  private static final int MIN_COPY_ROWS = 256;
   private static final int SHARED_REQUEST_BYTES = 1 << 20;
 
   @Override
@@ -57,7 +57,7 @@ record PostgresDialect() implements SqlDialect {
   public Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
     boolean copied = bulkStatement.target().isPresent() && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES);
     return copied ? Optional.empty()
-        : Optional.of(ArrayRows.bind(bulkStatement.fromArrays(), bulkStatement.types(), rows));
+        : Optional.of(ArrayRows.bind(bulkStatement.fromArrays(), ArrayRows.inSelectList(bulkStatement.types()), bulkStatement.types(), rows));
   }
 
   @Override

@@ -17,23 +17,39 @@ public final class ArrayRows {
    * Returns the statement with its arrays.
    *
    * @param sql a statement in the form of {@link BulkStatement#fromArrays}
+   * @param table the result of {@link #inFromClause} or {@link #inSelectList}
    */
-  public static BoundStatement bind(String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
+  public static BoundStatement bind(String sql, String table, List<ColumnType> types, List<@Nullable Object[]> rows) {
     List<@Nullable Object> arrays = new ArrayList<>(types.size());
     for (int column = 0; column < types.size(); column++) {
       arrays.add(column(types.get(column), rows, column));
     }
-    return new BoundStatement(withTable(sql, types), types, arrays);
+    return new BoundStatement(sql.replace("%s", table), types, arrays);
   }
 
-  private static String withTable(String sql, List<ColumnType> types) {
+  /**
+   * Returns the arrays as a table that PostgreSQL reads without copying each array to a temporary
+   * store. The subquery hides the number of rows from the planner, which would otherwise plan a
+   * statement for few rows again at every execution.
+   */
+  public static String inSelectList(List<ColumnType> types) {
+    StringJoiner columns = new StringJoiner(", ", "(select ", ") as v");
+    for (int i = 0; i < types.size(); i++) {
+      String array = "?::" + types.get(i).postgres() + "[]";
+      columns.add("unnest(" + (i == 0 ? "(select " + array + ")" : array) + ") as a" + i);
+    }
+    return columns.toString();
+  }
+
+  /** Returns the arrays as a table in standard SQL. */
+  public static String inFromClause( List<ColumnType> types) {
     StringJoiner marks = new StringJoiner(", ", "unnest(", ")");
     StringJoiner names = new StringJoiner(", ", " as v(", ")");
     for (int i = 0; i < types.size(); i++) {
       marks.add("?::" + types.get(i).postgres() + "[]");
       names.add("a" + i);
     }
-    return sql.replace("%s", marks.toString() + names);
+    return marks.toString() + names;
   }
 
   private static @Nullable Object[] column(

@@ -11,8 +11,7 @@ import java.util.stream.IntStream;
  * A statement for many rows at once, in several forms.
  *
  * @param byRow standard SQL with one parameter per column, executed once per row in a batch
- * @param fromArrays SQL with {@code %s} for the source of the rows ({@code unnest(...) as v(a0, a1,
- *     ...)}), for databases that accept columns as arrays
+ * @param fromArrays SQL with {@code %s} for the source of the rows (a table {@code v} with the columns {@code a0, a1, ...}), for databases that accept columns as arrays
  * @param target the table and its columns in parentheses, if PostgreSQL's {@code COPY} can be used,
  *     which requires that the values' types match the columns exactly
  * @param types the types of the parameters

@@ -31,6 +31,7 @@ final class CuttingProxy implements AutoCloseable {
   private final int serverPort;
   private final AtomicReference<Cut> next = new AtomicReference<>(Cut.NONE);
   private final AtomicInteger cuts = new AtomicInteger();
+ private final AtomicInteger requests = new AtomicInteger();
 
   /** What happens at the next COMMIT. */
   enum Cut {
@@ -52,6 +53,11 @@ final class CuttingProxy implements AutoCloseable {
   /** The next COMMIT on any connection is cut. */
   void cut(Cut cut) {
     next.set(cut);
+  }
+
+  /** How often a client has asked for a response, with a Sync or a simple query. */
+  int requests() {
+    return requests.get();
   }
 
   /** How many connections were cut. */
@@ -105,6 +111,7 @@ final class CuttingProxy implements AutoCloseable {
           byte type = in.readByte();
           byte[] body = new byte[in.readInt() - 4];
           in.readFully(body);
+ requests.addAndGet(type == 'S' || type == 'Q' ? 1 : 0);
           Cut cut = isCommit(type, body) ? next.getAndSet(Cut.NONE) : Cut.NONE;
           if (cut == Cut.BEFORE_THE_SERVER_SEES_IT) {
             cuts.incrementAndGet();
