@@ -58,7 +58,8 @@ public final class TransferBenchmark {
         BenchmarkSetup.chosen(
             setup.options(), "what", List.of("spread", "hot", "latency", "drain"));
     String sides =
-        setup.option("side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc,outbox-jdbc");
+        setup.option(
+            "side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
     if (!postgres && sideNames.contains("enqueue")) {
       throw new IllegalArgumentException("--side enqueue needs --database postgresql");
@@ -69,7 +70,8 @@ public final class TransferBenchmark {
   public void run() throws Exception {
     KafkaModule.configureLogging(setup.directory());
     System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
-    try (BenchmarkDatabase database = postgres ? BenchmarkDatabase.postgres() : BenchmarkDatabase.mySql();
+    try (BenchmarkDatabase database =
+            postgres ? BenchmarkDatabase.postgres() : BenchmarkDatabase.mySql();
         TransferSides sides = new TransferSides(setup, database)) {
       if (!parts.equals(List.of("drain"))) {
         List<RunningSide> running = new ArrayList<>();

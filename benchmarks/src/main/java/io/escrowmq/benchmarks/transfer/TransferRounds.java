@@ -6,12 +6,10 @@ import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /** Measures one workload on all sides in alternating rounds, and prints the results. */

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -13,6 +12,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.buckets.BucketLimits;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
@@ -113,7 +113,8 @@ final class JdbcEngine implements AutoCloseable {
             healthTracker,
             clock);
     StallLog stalls = new StallLog(time::nanos);
-this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask, stalls);
+    this.maintenance =
+        new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask, stalls);
     GroupCommitWriter.WriterDependencies writerContext =
         new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, stalls, time);
     GroupCommitWriter work =

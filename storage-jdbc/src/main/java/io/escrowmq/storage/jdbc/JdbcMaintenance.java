@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -8,6 +7,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.rows.RecordAssembler;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
@@ -27,7 +27,8 @@ record JdbcMaintenance(
     OwnerCache cache,
     JobQueue jobs,
     StoreHealthTracker healthTracker,
-    JdbcRetentionTask jdbcRetentionTask, StallLog stallLog)
+    JdbcRetentionTask jdbcRetentionTask,
+    StallLog stallLog)
     implements Maintenance {
 
   private static final int PAGE = 256;

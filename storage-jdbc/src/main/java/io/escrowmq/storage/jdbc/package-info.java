@@ -4,14 +4,16 @@
  *
  * <p><b>Where to start.</b> {@code JdbcStorage} assembles the components. A write is prepared on
  * the caller's thread and enters {@code JobQueue}. {@code GroupCommitWriter}, a single thread,
- * takes all pending writes as one group. {@code GroupBatchEvaluator} evaluates each batch against the holds and rows in {@code WriterStateCache} or in the database, and {@code GroupFlusher} writes the group with a few set-based
- * statements, which share a request ({@code StatementPipeline}), and one commit. {@code WriterSession} is the writer's connection and represents
- * ownership of the store. Every transaction adds the row of its group to {@code mq_group} ({@code
- * GroupLog}). That insert fails if another server has advanced the store, which fences a former
- * owner, and after a lost connection the row shows whether the commit happened. Reads go through
- * {@code ReaderPool}; queue bounds ({@code QueueHeadCache}) and the newest messages ({@code
- * TailCache}) come from memory. {@code WriteDeadlineWatchdog} fails writes while the database
- * hangs.
+ * takes all pending writes as one group. {@code GroupBatchEvaluator} evaluates each batch against
+ * the holds and rows in {@code WriterStateCache} or in the database, and {@code GroupFlusher}
+ * writes the group with a few set-based statements, which share a request ({@code
+ * StatementPipeline}), and one commit. {@code WriterSession} is the writer's connection and
+ * represents ownership of the store. Every transaction adds the row of its group to {@code
+ * mq_group} ({@code GroupLog}). That insert fails if another server has advanced the store, which
+ * fences a former owner, and after a lost connection the row shows whether the commit happened.
+ * Reads go through {@code ReaderPool}; queue bounds ({@code QueueHeadCache}) and the newest
+ * messages ({@code TailCache}) come from memory. {@code WriteDeadlineWatchdog} fails writes while
+ * the database hangs.
  *
  * <p>On PostgreSQL, messages are stored in partitions ({@code JdbcBucket}). {@code BucketRotation}
  * creates the next one and switches the writer to it, {@code JdbcRetentionTask} drops the oldest as

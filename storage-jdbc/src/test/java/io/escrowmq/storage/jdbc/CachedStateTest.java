@@ -1,23 +1,24 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.spi.storage.Outcome;
-import org.junit.jupiter.api.Test;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.Bytes;
-import java.nio.file.Path;
-import io.escrowmq.spi.storage.Message;
-import java.sql.SQLException;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import io.escrowmq.spi.storage.Storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The tables prevail if they differ from the state that the writer has cached or assumed. */
 class CachedStateTest {
@@ -67,7 +68,8 @@ class CachedStateTest {
       write(storage, hold(1), absent, new Mutation.Put("kit", KEY, KEY));
       store.execute("delete from mq_hold; delete from mq_row where table_name = 'kit'");
 
-      assertThat(write(storage, new Mutation.Release(id(1)))).containsExactly(Outcome.Result.UNKNOWN);
+      assertThat(write(storage, new Mutation.Release(id(1))))
+          .containsExactly(Outcome.Result.UNKNOWN);
       assertThat(write(storage, absent, hold(2))).containsOnly(Outcome.Result.APPLIED);
 
       store.execute(
@@ -81,7 +83,9 @@ class CachedStateTest {
   }
 
   private static List<Outcome.Result> write(Storage storage, Mutation... mutations) {
-    return H2Store.write(storage, WriteBatch.of(mutations)).outcomes().stream().map(Outcome::result).toList();
+    return H2Store.write(storage, WriteBatch.of(mutations)).outcomes().stream()
+        .map(Outcome::result)
+        .toList();
   }
 
   private static HoldId id(int number) {

@@ -1,17 +1,18 @@
 package io.escrowmq.storage.jdbc.database;
 
-import java.sql.Statement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.Objects;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import java.util.StringJoiner;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
-import org.jspecify.annotations.Nullable;
-import java.util.UUID;
-import java.util.List;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Sends statements to the database in one request. Uses plain JDBC, because Jdbi returns only the
  * first statement's row count.
@@ -26,7 +27,8 @@ final class BoundStatementExecutor {
   }
 
   /**
-   * Executes the statements in order until one fails, and returns the number of rows that each has changed or selected.
+   * Executes the statements in order until one fails, and returns the number of rows that each has
+   * changed or selected.
    *
    * @param prefix the text before the first statement
    */
@@ -45,7 +47,7 @@ final class BoundStatementExecutor {
       int[] changed = new int[statements.size()];
       for (int i = 0; i < changed.length; i++) {
         changed[i] = isQuery ? countRows(request) : request.getUpdateCount();
- isQuery = request.getMoreResults();
+        isQuery = request.getMoreResults();
       }
       return changed;
     }
@@ -71,7 +73,8 @@ final class BoundStatementExecutor {
     switch (type) {
       case TEXT -> statement.setString(index, (String) value);
       case BYTES -> statement.setBytes(index, (byte[]) value);
-      case UUID -> statement.setBytes(index, HoldIdCodec.bytes((UUID) Objects.requireNonNull(value)));
+      case UUID ->
+          statement.setBytes(index, HoldIdCodec.bytes((UUID) Objects.requireNonNull(value)));
       case INT -> statement.setInt(index, (Integer) Objects.requireNonNull(value));
       case LONG -> statement.setLong(index, (Long) Objects.requireNonNull(value));
     }

@@ -1,20 +1,19 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import java.util.Arrays;
-import java.util.Optional;
-import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,9 +62,12 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
     return changed;
   }
 
-  /** Returns one statement for all rows, unless they are so many that {@link #execute} is faster. */
+  /**
+   * Returns one statement for all rows, unless they are so many that {@link #execute} is faster.
+   */
   static Optional<BoundStatement> bind(BulkStatement statement, List<@Nullable Object[]> rows) {
-    return rows.size() > MAX_CASE_ROWS ? Optional.empty()
+    return rows.size() > MAX_CASE_ROWS
+        ? Optional.empty()
         : Optional.of(extended(sqlOf(statement), statement.types(), rows));
   }
 
@@ -100,7 +102,8 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
     }
   }
 
-  private static BoundStatement extended(String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
+  private static BoundStatement extended(
+      String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
     if (rows.size() == 1) {
       return repeated("", sql, "", types, rows);
     }
@@ -120,7 +123,12 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
   }
 
   /** Repeats a part of the statement for each row. */
-  private static BoundStatement repeated(String start, String part, String separator, List<ColumnType> types, List<@Nullable Object[]> rows) {
+  private static BoundStatement repeated(
+      String start,
+      String part,
+      String separator,
+      List<ColumnType> types,
+      List<@Nullable Object[]> rows) {
     List<ColumnType> allTypes = new ArrayList<>(rows.size() * types.size());
     List<@Nullable Object> values = new ArrayList<>(rows.size() * types.size());
     for (@Nullable Object[] row : rows) {

@@ -146,6 +146,4 @@ final class MySqlDialect extends MySqlFamilyDialect {
   private Optional<MySqlSettings> settings(Handle handle) {
     return isDistributed() ? Optional.empty() : Optional.of(MySqlSettings.of(handle));
   }
-
-  
 }

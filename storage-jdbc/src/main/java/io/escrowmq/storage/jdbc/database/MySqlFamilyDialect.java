@@ -1,17 +1,14 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import java.util.List;
-import static java.util.Objects.requireNonNull;
-
-import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -68,7 +65,8 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
 
   /** Whether the product is TiDB or OceanBase. */
   final boolean isDistributed() {
-    return product.kind() == DatabaseProduct.Kind.TIDB || product.kind() == DatabaseProduct.Kind.OCEANBASE;
+    return product.kind() == DatabaseProduct.Kind.TIDB
+        || product.kind() == DatabaseProduct.Kind.OCEANBASE;
   }
 
   /** Returns false if the URL or a proxy forbids several statements in one request. */
@@ -85,7 +83,8 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   }
 
   @Override
-  public final Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+  public final Optional<BoundStatement> bind(
+      BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
     return MySqlBulkExecutor.bind(bulkStatement, rows);
   }
 
@@ -102,8 +101,12 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   }
 
   @Override
-  public final int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
-    return BoundStatementExecutor.execute(handle.getConnection(), statements.size() > 1 || multipleStatements ? CLIENT_PREPARE : "", statements);
+  public final int[] executeTogether(Handle handle, List<BoundStatement> statements)
+      throws SQLException {
+    return BoundStatementExecutor.execute(
+        handle.getConnection(),
+        statements.size() > 1 || multipleStatements ? CLIENT_PREPARE : "",
+        statements);
   }
 
   /**

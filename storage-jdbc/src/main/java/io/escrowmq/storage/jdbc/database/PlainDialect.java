@@ -1,8 +1,8 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import java.math.BigDecimal;
@@ -57,10 +57,12 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   @Override
-  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows) throws SQLException {
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
     int changed = 0;
     for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, PACKET_BYTES)) {
-      changed += BoundStatementExecutor.execute(handle.getConnection(), arrays(bulkStatement, packet));
+      changed +=
+          BoundStatementExecutor.execute(handle.getConnection(), arrays(bulkStatement, packet));
     }
     return changed;
   }
@@ -77,7 +79,8 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
 
   private static BoundStatement arrays(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
     String sql = OWN_SQL.getOrDefault(bulkStatement, bulkStatement.fromArrays());
-    return ArrayRows.bind(sql, ArrayRows.inFromClause(bulkStatement.types()), bulkStatement.types(), rows);
+    return ArrayRows.bind(
+        sql, ArrayRows.inFromClause(bulkStatement.types()), bulkStatement.types(), rows);
   }
 
   /**

@@ -1,11 +1,11 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.CopyRows;
+import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.EnumSet;
@@ -16,8 +16,8 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 256 or more
- * rows use {@code copy}, which takes two more round trips but less time per row.
+ * PostgreSQL 14 and later. Rows are sent as arrays, one parameter per column. Inserts of 256 or
+ * more rows use {@code copy}, which takes two more round trips but less time per row.
  */
 record PostgresDialect() implements SqlDialect {
 
@@ -45,7 +45,7 @@ record PostgresDialect() implements SqlDialect {
   public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
     Optional<BoundStatement> arrays = bind(bulkStatement, rows);
- if (arrays.isEmpty()) {
+    if (arrays.isEmpty()) {
       String sql = "copy " + bulkStatement.target().orElseThrow() + " from stdin (format binary)";
       // COPY is an API of the driver, for which Jdbi has no statement type.
       return CopyRows.execute(handle.getConnection(), sql, rows);
@@ -55,9 +55,17 @@ record PostgresDialect() implements SqlDialect {
 
   @Override
   public Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
-    boolean copied = bulkStatement.target().isPresent() && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES);
-    return copied ? Optional.empty()
-        : Optional.of(ArrayRows.bind(bulkStatement.fromArrays(), ArrayRows.inSelectList(bulkStatement.types()), bulkStatement.types(), rows));
+    boolean copied =
+        bulkStatement.target().isPresent()
+            && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES);
+    return copied
+        ? Optional.empty()
+        : Optional.of(
+            ArrayRows.bind(
+                bulkStatement.fromArrays(),
+                ArrayRows.inSelectList(bulkStatement.types()),
+                bulkStatement.types(),
+                rows));
   }
 
   @Override

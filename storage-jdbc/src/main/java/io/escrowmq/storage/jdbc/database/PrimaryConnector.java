@@ -1,10 +1,9 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import org.jdbi.v3.core.Handle;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -16,6 +15,7 @@ import java.util.Properties;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrimaryConnector {
 
   private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
- private static final BoundStatement COMMIT = BoundStatement.of("commit");
+  private static final BoundStatement COMMIT = BoundStatement.of("commit");
 
   private final DatabaseDriver driver;
   private final DriverConnections.Connector connector;
@@ -154,7 +154,8 @@ public final class PrimaryConnector {
    * Returns a query that the writer can add to a request, to save the round trip of {@link
    * #verifyCommit}. That method is then needed only if the query selects a row.
    */
-  public Optional<BoundStatement> commitCheck(Connection writer, SqlDialect dialect) throws SQLException {
+  public Optional<BoundStatement> commitCheck(Connection writer, SqlDialect dialect)
+      throws SQLException {
     return bypassesReadOnly(writer) ? dialect.readOnlyQuery() : Optional.empty();
   }
 
@@ -166,7 +167,8 @@ public final class PrimaryConnector {
       connection.commit();
     }
     try {
-      if (check.isEmpty() || dialect.executeTogether(writer, List.of(COMMIT, check.get()))[1] != 0) {
+      if (check.isEmpty()
+          || dialect.executeTogether(writer, List.of(COMMIT, check.get()))[1] != 0) {
         verifyCommit(connection);
       }
     } catch (SQLException e) {

@@ -1,7 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import java.sql.Connection;
@@ -71,7 +71,8 @@ public sealed interface SqlDialect
    * Returns one statement for all rows, which can share a request with other statements. Returns
    * empty if the rows need {@link #execute}, or are faster with it.
    */
-  default Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+  default Optional<BoundStatement> bind(
+      BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
     return Optional.empty();
   }
 
@@ -83,13 +84,20 @@ public sealed interface SqlDialect
     return 0;
   }
 
-  /** Returns a query that selects a row if the host has become read-only, if such a query can share a request. */
+  /**
+   * Returns a query that selects a row if the host has become read-only, if such a query can share
+   * a request.
+   */
   default Optional<BoundStatement> readOnlyQuery() {
     return Optional.empty();
   }
 
-  /** Executes statements in one request, and returns the number of rows that each has changed or selected. */
-  default int[] executeTogether(Handle handle, List<BoundStatement> statements) throws SQLException {
+  /**
+   * Executes statements in one request, and returns the number of rows that each has changed or
+   * selected.
+   */
+  default int[] executeTogether(Handle handle, List<BoundStatement> statements)
+      throws SQLException {
     return BoundStatementExecutor.execute(handle.getConnection(), "", statements);
   }
 
@@ -145,7 +153,8 @@ public sealed interface SqlDialect
   }
 
   /**
-   * Returns the statement that lets the current transaction commit without waiting for the disk, if the database has one.
+   * Returns the statement that lets the current transaction commit without waiting for the disk, if
+   * the database has one.
    */
   default Optional<BoundStatement> relaxedDurability() {
     return Optional.empty();

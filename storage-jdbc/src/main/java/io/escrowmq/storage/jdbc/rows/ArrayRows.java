@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
 /** Binds a statement for many rows on PostgreSQL, with one array parameter per column. */
@@ -19,7 +17,8 @@ public final class ArrayRows {
    * @param sql a statement in the form of {@link BulkStatement#fromArrays}
    * @param table the result of {@link #inFromClause} or {@link #inSelectList}
    */
-  public static BoundStatement bind(String sql, String table, List<ColumnType> types, List<@Nullable Object[]> rows) {
+  public static BoundStatement bind(
+      String sql, String table, List<ColumnType> types, List<@Nullable Object[]> rows) {
     List<@Nullable Object> arrays = new ArrayList<>(types.size());
     for (int column = 0; column < types.size(); column++) {
       arrays.add(column(types.get(column), rows, column));
@@ -42,7 +41,7 @@ public final class ArrayRows {
   }
 
   /** Returns the arrays as a table in standard SQL. */
-  public static String inFromClause( List<ColumnType> types) {
+  public static String inFromClause(List<ColumnType> types) {
     StringJoiner marks = new StringJoiner(", ", "unnest(", ")");
     StringJoiner names = new StringJoiner(", ", " as v(", ")");
     for (int i = 0; i < types.size(); i++) {

@@ -1,9 +1,10 @@
 package io.escrowmq.storage.jdbc.rows;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import java.util.ArrayList;
+
 /**
  * A statement with the values of its parameters.
  *

@@ -3,7 +3,6 @@ package io.escrowmq.storage.jdbc.rows;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -11,7 +10,8 @@ import java.util.stream.IntStream;
  * A statement for many rows at once, in several forms.
  *
  * @param byRow standard SQL with one parameter per column, executed once per row in a batch
- * @param fromArrays SQL with {@code %s} for the source of the rows (a table {@code v} with the columns {@code a0, a1, ...}), for databases that accept columns as arrays
+ * @param fromArrays SQL with {@code %s} for the source of the rows (a table {@code v} with the
+ *     columns {@code a0, a1, ...}), for databases that accept columns as arrays
  * @param target the table and its columns in parentheses, if PostgreSQL's {@code COPY} can be used,
  *     which requires that the values' types match the columns exactly
  * @param types the types of the parameters
@@ -114,15 +114,17 @@ public record BulkStatement(
       new BulkStatement(
           "delete from mq_row where table_name = ? and row_key = ?",
           "delete from mq_row where ctid = any(array(select l.place from %s cross join lateral"
- + " (select ctid as place from mq_row where table_name = a0 and row_key = a1 offset 0) l))",
+              + " (select ctid as place from mq_row where table_name = a0 and row_key = a1 offset 0) l))",
           Optional.empty(),
           List.of(ColumnType.TEXT, ColumnType.BYTES));
 
   /** Returns the same insert for a partition of the table. */
   public BulkStatement into(String part) {
     return new BulkStatement(
-        withTable(byRow, INSERT_INTO.length(), part), withTable(fromArrays, INSERT_INTO.length(), part),
- target.map(table -> withTable(table, 0, part)), types);
+        withTable(byRow, INSERT_INTO.length(), part),
+        withTable(fromArrays, INSERT_INTO.length(), part),
+        target.map(table -> withTable(table, 0, part)),
+        types);
   }
 
   private static String withTable(String sql, int nameAt, String table) {

@@ -13,8 +13,8 @@ import org.postgresql.copy.CopyIn;
 
 /**
  * Sends rows in the binary format of PostgreSQL's {@code COPY ... FROM STDIN} (see its
- * documentation, "File Formats, Binary Format"). This costs the database less than
- * arrays, and needs one buffer instead of an array per column.
+ * documentation, "File Formats, Binary Format"). This costs the database less than arrays, and
+ * needs one buffer instead of an array per column.
  */
 public final class CopyRows {
 

@@ -74,7 +74,8 @@ public final class MessageRow {
             record.preparedTransactionOffset(),
             PropertiesJson.write(properties),
             Message.crcOf(record.body()));
-    boolean plain = new RecordAssembler().isRebuilt(record, fields, MessageProperties.format(properties));
+    boolean plain =
+        new RecordAssembler().isRebuilt(record, fields, MessageProperties.format(properties));
     SearchFields searchFields =
         new SearchFields(
             readable(properties.get(MessageProperties.UNIQUE_KEY)),

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public record PreparedBatch(
     List<Mutation> mutations,
     List<@Nullable MessageRow> rows,
-    boolean durable, boolean patient,
+    boolean durable,
+    boolean patient,
     long bytes,
     Optional<IntakeRowsToDelete> intakeRows) {
 
@@ -45,7 +46,8 @@ public record PreparedBatch(
     return new PreparedBatch(
         batch.mutations(),
         Arrays.asList(rows),
-        durability != Durability.WRITTEN, batch.patient(),
+        durability != Durability.WRITTEN,
+        batch.patient(),
         bytes,
         Optional.empty());
   }

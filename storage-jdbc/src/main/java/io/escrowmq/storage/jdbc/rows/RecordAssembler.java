@@ -66,8 +66,8 @@ public final class RecordAssembler {
     if (exact != null) {
       record = joined(exact, body, row.getInt(first + 5));
     } else {
- String json = row.getString(first + 8);
- record =
+      String json = row.getString(first + 8);
+      record =
           rebuilt(
               queue,
               new MessageRow.Fields(
@@ -82,7 +82,7 @@ public final class RecordAssembler {
                   json,
                   row.getInt(first + 9)),
               PropertiesJson.toText(json),
-ByteBuffer.wrap(body));
+              ByteBuffer.wrap(body));
     }
     if (record.limit() != row.getInt(first)) {
       throw new SQLException(
@@ -105,10 +105,11 @@ ByteBuffer.wrap(body));
     }
   }
 
-  /** Whether these fields and the body reproduce the record byte for byte.
- *
- * @param propertiesText the text form of the properties in the fields' JSON
- */
+  /**
+   * Whether these fields and the body reproduce the record byte for byte.
+   *
+   * @param propertiesText the text form of the properties in the fields' JSON
+   */
   boolean isRebuilt(Message record, MessageRow.Fields fields, String propertiesText) {
     return rebuilt(record.queueId(), fields, propertiesText, record.body()).equals(record.bytes());
   }
@@ -118,7 +119,8 @@ ByteBuffer.wrap(body));
     return MessageFormat.bodyLengthAt(systemFlag) + Integer.BYTES;
   }
 
-  private ByteBuffer rebuilt(QueueId queue, MessageRow.Fields fields, String propertiesText, ByteBuffer body) {
+  private ByteBuffer rebuilt(
+      QueueId queue, MessageRow.Fields fields, String propertiesText, ByteBuffer body) {
     if (!queue.equals(lastQueue)) {
       topic = queue.topic().getBytes(UTF_8);
       lastQueue = queue;

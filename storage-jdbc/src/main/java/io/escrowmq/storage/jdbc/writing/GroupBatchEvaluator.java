@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import java.util.Set;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -21,6 +20,7 @@ import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +116,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
   }
 
   private Outcome append(Head head, MessageRow row, long storeMs) {
-    
+
     return append(head, row, null, storeMs, row.fields().sizeBytes(), row.hashes());
   }
 

@@ -1,9 +1,9 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.spi.storage.stalls.StallCause;
-import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
@@ -38,7 +38,7 @@ public final class GroupCommitWriter implements Runnable {
   private final StoreHealthTracker healthTracker;
   private final WriteDeadlineWatchdog watchdog;
   private final StallLog stalls;
-private final TimeSource time;
+  private final TimeSource time;
   private @Nullable WriterSession session;
 
   /** Whether writes keep failing, so that a new session must pass a {@link WriteProbe}. */
@@ -70,12 +70,15 @@ private final TimeSource time;
     this.healthTracker = dependencies.healthTracker();
     this.watchdog = dependencies.watchdog();
     this.stalls = dependencies.stalls();
-this.time = dependencies.time();
+    this.time = dependencies.time();
   }
 
   /** The writer's dependencies: the store's health, the watchdog, the stall log and the clock. */
   public record WriterDependencies(
-      StoreHealthTracker healthTracker, WriteDeadlineWatchdog watchdog, StallLog stalls, TimeSource time) {}
+      StoreHealthTracker healthTracker,
+      WriteDeadlineWatchdog watchdog,
+      StallLog stalls,
+      TimeSource time) {}
 
   @Override
   public void run() {
@@ -85,7 +88,7 @@ this.time = dependencies.time();
       reconnect();
       List<WriterJob> group = jobs.take(session == null && !needsProbe ? RECONNECT_MS : IDLE_MS);
       watchdog.workStarted(group);
- long startNs = stalls.start();
+      long startNs = stalls.start();
       try {
         work(group);
         heartbeatIfDue();
@@ -96,7 +99,7 @@ this.time = dependencies.time();
         group.forEach(job -> job.fail(e));
       } finally {
         stalls.end(StallCause.DATABASE, startNs);
-watchdog.workFinished();
+        watchdog.workFinished();
       }
     }
     WriterSession last = session;
@@ -175,7 +178,7 @@ watchdog.workFinished();
       return;
     }
     long startNs = stalls.start();
-PreparedGroup preparedGroup;
+    PreparedGroup preparedGroup;
     try {
       open.createNextBucketIfDue(time.nanos());
       preparedGroup = open.prepare(group, time.nowMs(), cache.decisions());
@@ -191,10 +194,11 @@ PreparedGroup preparedGroup;
       } else {
         resolveInDoubtCommit(preparedGroup, open, SqlFailure.unwrap(e), attempt);
       }
-      return; }
- // The receipts' callbacks look up the cause of their delay.
- stalls.end(StallCause.DATABASE, startNs);
- finish(preparedGroup);
+      return;
+    }
+    // The receipts' callbacks look up the cause of their delay.
+    stalls.end(StallCause.DATABASE, startNs);
+    finish(preparedGroup);
   }
 
   /**

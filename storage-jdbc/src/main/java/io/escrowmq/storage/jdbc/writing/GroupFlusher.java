@@ -6,12 +6,8 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
-import io.escrowmq.storage.jdbc.database.SqlDialect;
-import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import io.escrowmq.storage.jdbc.rows.IndexHash;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
-import io.escrowmq.storage.jdbc.rows.PropertiesJson;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
@@ -22,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
@@ -31,24 +26,25 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry) {
   /**
-   * Adds all changes to the pipeline, except the commit's row in {@code mq_group}. The caller must flush the pipeline.
+   * Adds all changes to the pipeline, except the commit's row in {@code mq_group}. The caller must
+   * flush the pipeline.
    */
   void write(GroupOverlay overlay) throws SQLException {
     verifyAssumptions(overlay);
-writeHeads(overlay);
+    writeHeads(overlay);
     writeMessages(overlay);
     writeIds(overlay);
     writeRows(overlay);
     if (overlay.hasTrimmedQueue()) {
-pipeline.flush();
-trim(overlay);
-}
+      pipeline.flush();
+      trim(overlay);
+    }
   }
 
   /**
-   * Verifies that the decisions and rows which were assumed to be absent do not exist. Unlike a query, a delete
-   * reports a row count on every database; if the count is not 0, the transaction is rolled back.
-   * The primary key of {@code mq_hold} verifies that new ids are not held.
+   * Verifies that the decisions and rows which were assumed to be absent do not exist. Unlike a
+   * query, a delete reports a row count on every database; if the count is not 0, the transaction
+   * is rolled back. The primary key of {@code mq_hold} verifies that new ids are not held.
    */
   private void verifyAssumptions(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> ids = new ArrayList<>();
@@ -113,8 +109,6 @@ trim(overlay);
       pipeline.add(BulkStatement.INSERT_KEY, keys);
     }
   }
-
-  
 
   private void writeIds(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> gone = new ArrayList<>();

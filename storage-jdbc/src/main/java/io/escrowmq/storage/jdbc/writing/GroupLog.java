@@ -1,14 +1,13 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import java.util.List;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.JdbiException;
 
 /**
  * The table {@code mq_group}, which has one numbered row for each group commit, with the store's
@@ -49,7 +48,7 @@ record GroupLog(Handle handle, SqlDialect dialect) {
   private static final String WRITE_IF_NEXT =
       "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
           + " visible_messages, visible_bytes, holds) select next_no, ?, ?, ?, ?, ?, ?, ?, ?"
- + " from (%s) g where next_no = ?";
+          + " from (%s) g where next_no = ?";
 
   /**
    * Deletes old rows. The lower bound keeps the database from scanning rows that were deleted
@@ -109,9 +108,17 @@ record GroupLog(Handle handle, SqlDialect dialect) {
 
   /** Returns the insert of {@link #add}, which changes no row if the number is not the next. */
   BoundStatement insertion(long epoch, StoreCounters counters) {
-    return BoundStatement.of(WRITE_IF_NEXT.replace("%s", dialect.nextGroupNumber()), epoch,
-        counters.lastPosition, counters.lastVersion, counters.lastQueueId, counters.storeMs,
-        counters.visibleMessages, counters.visibleBytes, counters.holds, counters.lastGroup);
+    return BoundStatement.of(
+        WRITE_IF_NEXT.replace("%s", dialect.nextGroupNumber()),
+        epoch,
+        counters.lastPosition,
+        counters.lastVersion,
+        counters.lastQueueId,
+        counters.storeMs,
+        counters.visibleMessages,
+        counters.visibleBytes,
+        counters.holds,
+        counters.lastGroup);
   }
 
   /** Deletes old rows if that is due in this group. */

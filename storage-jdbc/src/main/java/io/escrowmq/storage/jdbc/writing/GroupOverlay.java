@@ -1,10 +1,9 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.spi.storage.Mutation;
-import java.util.Set;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupOverlay {
 
   final StoreCounters counters;
- final GroupReadSet readSet = new GroupReadSet();
+  final GroupReadSet readSet = new GroupReadSet();
   final Map<QueueId, Head> heads = new LinkedHashMap<>();
   final Map<HoldId, IdState> ids = new LinkedHashMap<>();
   final Map<RowKey, RowState> rows = new LinkedHashMap<>();
@@ -122,13 +122,13 @@ final class GroupOverlay {
   /** The state of a table row after the group. Version 0 means absent. */
   static final class RowState {
     final boolean existedBefore;
-long version;
+    long version;
     @Nullable Bytes value;
     boolean changed;
 
     RowState(long version, @Nullable Bytes value) {
       this.existedBefore = version != Mutation.Require.ABSENT;
-this.version = version;
+      this.version = version;
       this.value = value;
     }
   }
@@ -171,8 +171,8 @@ this.version = version;
   }
 
   /**
-   * Returns the state of a table row. A row outside the {@link GroupReadSet} appears
-   * absent, which is harmless because only preconditions read rows.
+   * Returns the state of a table row. A row outside the {@link GroupReadSet} appears absent, which
+   * is harmless because only preconditions read rows.
    */
   RowState row(RowKey key) {
     return rows.computeIfAbsent(key, ignored -> new RowState(0, null));

@@ -1,9 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.spi.storage.HoldEntry;
-import io.escrowmq.storage.jdbc.rows.PropertiesJson;
-import io.escrowmq.storage.jdbc.rows.IndexHash;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
@@ -11,6 +9,8 @@ import io.escrowmq.spi.storage.TableOwnership;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.rows.IndexHash;
+import io.escrowmq.storage.jdbc.rows.PropertiesJson;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
@@ -20,7 +20,6 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -83,8 +82,11 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
   private HeldRow held(ResultSet row) throws SQLException {
     HoldEntry entry = HeldRow.entry(row, queueHeadCache);
     String properties = row.getString("properties");
-    return new HeldRow(entry, row.getInt("size_bytes"),
-        () -> IndexHash.all(entry.queue().topic(), PropertiesJson.read(properties)), null);
+    return new HeldRow(
+        entry,
+        row.getInt("size_bytes"),
+        () -> IndexHash.all(entry.queue().topic(), PropertiesJson.read(properties)),
+        null);
   }
 
   private void readRows(GroupOverlay overlay, String table, Set<Bytes> keys) {

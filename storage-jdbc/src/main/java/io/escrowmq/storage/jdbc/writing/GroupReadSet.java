@@ -1,14 +1,13 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import java.util.Set;
 import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.TableOwnership;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableOwnership;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+
 /** The hold ids and table rows on which the results of a group's batches depend. */
 final class GroupReadSet {
 
@@ -16,7 +15,7 @@ final class GroupReadSet {
   final Map<HoldId, Boolean> ids = new LinkedHashMap<>();
 
   /** All rows, each with whether every precondition expects the row to be absent. */
- final Map<RowKey, Boolean> rows = new LinkedHashMap<>();
+  final Map<RowKey, Boolean> rows = new LinkedHashMap<>();
 
   void add(List<Mutation> mutations) {
     mutations.forEach(this::add);
@@ -31,7 +30,11 @@ final class GroupReadSet {
       case Mutation.RequireHeld requireHeld -> ids.put(requireHeld.id(), false);
       case Mutation.Restore.Held held -> ids.put(held.entry().id(), false);
       case Mutation.Restore.Decided decided -> ids.put(decided.id(), false);
-      case Mutation.Require require -> rows.merge(new RowKey(require.table(), require.key()), require.version() == Mutation.Require.ABSENT, Boolean::logicalAnd);
+      case Mutation.Require require ->
+          rows.merge(
+              new RowKey(require.table(), require.key()),
+              require.version() == Mutation.Require.ABSENT,
+              Boolean::logicalAnd);
       case Mutation.Fence fence ->
           rows.put(new RowKey(TableOwnership.TABLE, TableOwnership.keyOf(fence.scope())), false);
       case Mutation.Restore.Begin ignored -> {}

@@ -1,7 +1,5 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import java.util.Set;
-import java.util.function.Supplier;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
@@ -11,11 +9,13 @@ import io.escrowmq.storage.jdbc.rows.MessageRow;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A held message during a group commit. The hashes are needed to index the message
- * when it is released. {@code message} is null if the message is already in the database.
+ * A held message during a group commit. The hashes are needed to index the message when it is
+ * released. {@code message} is null if the message is already in the database.
  */
 public record HeldRow(
     HoldEntry entry, int sizeBytes, Supplier<Set<Long>> hashes, @Nullable MessageRow message) {

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The queue of jobs for the writer, bounded by their memory. Thread-safe; adding never blocks. */
 public final class JobQueue {
@@ -24,7 +24,7 @@ public final class JobQueue {
   /** How long patient batches wait to share the commit of a batch that a client waits for. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
- private static final int MAX_LINGERING_BATCHES = 64;
+  private static final int MAX_LINGERING_BATCHES = 64;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();

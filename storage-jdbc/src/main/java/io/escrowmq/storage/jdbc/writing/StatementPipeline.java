@@ -1,16 +1,17 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import java.sql.SQLException;
-import java.util.Optional;
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import java.util.List;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
-import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.PacketSplitter;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jdbi.v3.core.Handle;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Collects the statements of a transaction, and sends them in order with as few round trips as the
  * dialect allows. Any method may send earlier statements, and throws {@link
@@ -46,7 +47,8 @@ final class StatementPipeline {
     add(statement, rows, rows.size());
   }
 
-  void add(BulkStatement statement, List<@Nullable Object[]> rows, int expectedCount) throws SQLException {
+  void add(BulkStatement statement, List<@Nullable Object[]> rows, int expectedCount)
+      throws SQLException {
     if (rows.isEmpty()) {
       return;
     }

@@ -1,13 +1,11 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.storage.jdbc.database.ConnectionFactory;
-import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
@@ -15,6 +13,7 @@ import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.history.RewindDetector;
+import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import java.sql.SQLException;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The writer's connection, and the ownership of the store that comes with it. Each session has its
@@ -43,7 +43,7 @@ public final class WriterSession {
   private final GroupLog groups;
   private final InitialState initial;
   private final WriterStateCache stateCache = new WriterStateCache();
-private StoreCounters counters;
+  private StoreCounters counters;
 
   private WriterSession(
       Handle handle,
@@ -217,12 +217,13 @@ private StoreCounters counters;
       prepared = evaluate(newOverlay(group), group, clockMs, decisions);
       flush(prepared, false);
     }
-    
+
     return prepared;
   }
 
   /** Returns null if the database has not confirmed the cached state. */
-  private @Nullable PreparedGroup prepareFromCache(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions) throws SQLException {
+  private @Nullable PreparedGroup prepareFromCache(
+      List<WriterJob.Write> group, long clockMs, StoredDecisions decisions) throws SQLException {
     GroupOverlay overlay = newOverlay(group);
     boolean cached = stateCache.fill(overlay);
     PreparedGroup prepared = evaluate(overlay, group, clockMs, decisions);
@@ -245,14 +246,16 @@ private StoreCounters counters;
     return overlay;
   }
 
-  private PreparedGroup evaluate(GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions) throws SQLException {
+  private PreparedGroup evaluate(
+      GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
+      throws SQLException {
     new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay);
     GroupBatchEvaluator work = new GroupBatchEvaluator(overlay, clockMs, decisions);
     List<BatchResult> results = new ArrayList<>(group.size());
     boolean durable = false;
-boolean changes = false;
+    boolean changes = false;
     for (WriterJob.Write job : group) {
- durable |= job.batch().durable();
+      durable |= job.batch().durable();
       try {
         WriteReceipt receipt = work.apply(job.batch());
         changes |= receipt.applied();
@@ -271,16 +274,18 @@ boolean changes = false;
   /**
    * Writes the group's changes and its row of the {@link GroupLog}.
    *
-   * @param together whether that row and the check of the host share a request with the changes. The error of such a request does not show which of the three has failed
+   * @param together whether that row and the check of the host share a request with the changes.
+   *     The error of such a request does not show which of the three has failed
    */
   private void flush(PreparedGroup prepared, boolean together) throws SQLException {
     if (!prepared.changes()) {
- primary.verifyCommit(handle.getConnection());
+      primary.verifyCommit(handle.getConnection());
       return;
     }
     GroupOverlay overlay = prepared.overlay();
     StatementPipeline pipeline = new StatementPipeline(handle, dialect);
-    Optional<BoundStatement> relaxed = prepared.durable() ? Optional.empty() : dialect.relaxedDurability();
+    Optional<BoundStatement> relaxed =
+        prepared.durable() ? Optional.empty() : dialect.relaxedDurability();
     if (relaxed.isPresent()) {
       pipeline.add(relaxed.get(), StatementPipeline.ANY_COUNT);
     }
@@ -315,8 +320,8 @@ boolean changes = false;
 
   public void commit(PreparedGroup preparedGroup) throws SQLException {
     commit();
- stateCache.update(preparedGroup.overlay());
- if (preparedGroup.changes()) {
+    stateCache.update(preparedGroup.overlay());
+    if (preparedGroup.changes()) {
       dialect.ensureDurability(handle, preparedGroup.durable());
       counters = preparedGroup.overlay().counters;
       initial.rotation.written(preparedGroup.overlay());

@@ -1,16 +1,17 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.spi.storage.Mutation;
-import java.util.Set;
-import io.escrowmq.spi.storage.TableOwnership;
-import java.util.LinkedHashMap;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
-import java.util.SequencedMap;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
-import org.jspecify.annotations.Nullable;
-import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
 import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableOwnership;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The recent holds and row versions that one writer session has committed, so that the session need
  * not read them back. The entries are valid if no other session has written since, which the fence
@@ -26,8 +27,8 @@ final class WriterStateCache {
   private static final int MAX_HASHES = 16;
 
   /**
-   * For how many groups nothing is assumed after a batch has repeated a hold id or a row key. Repeats
-   * come in bursts, and each wrong assumption costs a rollback.
+   * For how many groups nothing is assumed after a batch has repeated a hold id or a row key.
+   * Repeats come in bursts, and each wrong assumption costs a rollback.
    */
   static final int GROUPS_READ_AFTER_REPEAT = 32;
 
@@ -39,7 +40,8 @@ final class WriterStateCache {
 
   /**
    * Copies the cached part of the overlay's read set into the overlay, and assumes that the ids of
-   * new holds are unused and that rows which must be absent are absent. Returns false if nothing was added.
+   * new holds are unused and that rows which must be absent are absent. Returns false if nothing
+   * was added.
    */
   boolean fill(GroupOverlay overlay) {
     overlay.readSet.ids.forEach((id, onlyCreated) -> {

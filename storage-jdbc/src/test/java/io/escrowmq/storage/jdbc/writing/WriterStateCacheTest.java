@@ -1,21 +1,22 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.spi.storage.QueueId;
-import org.junit.jupiter.api.Test;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.WriteBatch;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
 
 /** Verifies which state the cache supplies, and that its size is bounded. */
 class WriterStateCacheTest {
@@ -41,14 +42,16 @@ class WriterStateCacheTest {
   void onlyTheNewestRowsOfPreconditionsAreKept() {
     for (int i = 0; i <= WriterStateCache.MAX_ROWS; i++) {
       commit(filled(require(i)), put(i));
-}
- commit(filled(put(0)), put(0));
+    }
+    commit(filled(put(0)), put(0));
 
- assertThat(filled(require(0)).rows).isEmpty();
-    assertThat(filled(require(1)).rows.values()).singleElement().satisfies(row -> {
-      assertThat(row.version).isEqualTo(1);
-      assertThat(row.value).isNull();
-    });
+    assertThat(filled(require(0)).rows).isEmpty();
+    assertThat(filled(require(1)).rows.values())
+        .singleElement()
+        .satisfies(row -> {
+          assertThat(row.version).isEqualTo(1);
+          assertThat(row.value).isNull();
+        });
   }
 
   @Test
@@ -81,7 +84,10 @@ class WriterStateCacheTest {
   }
 
   private void commit(GroupOverlay overlay, Mutation mutation) {
-    overlay.readSet.ids.keySet()
+    overlay
+        .readSet
+        .ids
+        .keySet()
         .forEach(id -> overlay.ids.putIfAbsent(id, new IdState(null, HoldStatus.UNKNOWN)));
     new GroupBatchEvaluator(overlay, 1, new StoredDecisions())
         .apply(PreparedBatch.of(WriteBatch.of(mutation), Durability.DURABLE));
@@ -101,7 +107,8 @@ class WriterStateCacheTest {
   }
 
   private static Mutation require(int number) {
-    return new Mutation.Require("kit", Bytes.utf8("k" + number), 1); }
+    return new Mutation.Require("kit", Bytes.utf8("k" + number), 1);
+  }
 
   private static Mutation put(int number) {
     return new Mutation.Put("kit", Bytes.utf8("k" + number), Bytes.utf8("value"));

@@ -31,7 +31,7 @@ final class CuttingProxy implements AutoCloseable {
   private final int serverPort;
   private final AtomicReference<Cut> next = new AtomicReference<>(Cut.NONE);
   private final AtomicInteger cuts = new AtomicInteger();
- private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicInteger requests = new AtomicInteger();
 
   /** What happens at the next COMMIT. */
   enum Cut {
@@ -111,7 +111,7 @@ final class CuttingProxy implements AutoCloseable {
           byte type = in.readByte();
           byte[] body = new byte[in.readInt() - 4];
           in.readFully(body);
- requests.addAndGet(type == 'S' || type == 'Q' ? 1 : 0);
+          countRequest(type, body);
           Cut cut = isCommit(type, body) ? next.getAndSet(Cut.NONE) : Cut.NONE;
           if (cut == Cut.BEFORE_THE_SERVER_SEES_IT) {
             cuts.incrementAndGet();
@@ -140,6 +140,13 @@ final class CuttingProxy implements AutoCloseable {
       in.readFully(rest);
       out.write(ByteBuffer.allocate(length).putInt(length).put(rest).array());
       return ByteBuffer.wrap(rest).getInt() == TLS_REQUEST;
+    }
+
+    private void countRequest(byte type, byte[] body) {
+      // The driver sends BEGIN together with the first statement.
+      if (type == 'S' || (type == 'Q' && !text(body, 0).equals("BEGIN"))) {
+        requests.incrementAndGet();
+      }
     }
 
     private boolean isCommit(byte type, byte[] body) {

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.Message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
@@ -154,7 +154,8 @@ class MySqlStorageIT {
         "select variable_value from performance_schema.global_status"
             + " where variable_name = 'Prepared_stmt_count'";
     String url = MySqlServer.adminUrlFor(directory) + "&allowMultiQueries=false";
- try (Storage storage = open(Map.of("url", url))) { int before = Integer.parseInt(query(prepared));
+    try (Storage storage = open(Map.of("url", url))) {
+      int before = Integer.parseInt(query(prepared));
       List<Mutation> batch = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         batch.add(new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, "m")));
@@ -171,11 +172,17 @@ class MySqlStorageIT {
     for (int i = 0; i < body.length; i++) {
       body[i] = (byte) (i % 2 == 0 ? i / 2 : '\'');
     }
-    Message message = SampleMessages.builder(QUEUE, "").body(body).propertiesText("KEYS\u0001\\';?\"{x}\uD83D\uDE00\u0002").build();
+    Message message =
+        SampleMessages.builder(QUEUE, "")
+            .body(body)
+            .propertiesText("KEYS\u0001\\';?\"{x}\uD83D\uDE00\u0002")
+            .build();
     HoldId id = new HoldId(0x275c, 0x5c27);
     String url = MySqlServer.adminUrlFor(directory) + "&allowMultiQueries=" + allowed;
     try (Storage storage = open(Map.of("url", url))) {
-      written(storage, List.of(new Mutation.Hold(id, QUEUE, message, HoldKind.DELAY, 1, Bytes.wrap(body))));
+      written(
+          storage,
+          List.of(new Mutation.Hold(id, QUEUE, message, HoldKind.DELAY, 1, Bytes.wrap(body))));
       long position = written(storage, List.of(new Mutation.Release(id))).outcome(0).position();
 
       assertThat(storage.log().at(position)).map(SampleMessages::unstamped).contains(message);

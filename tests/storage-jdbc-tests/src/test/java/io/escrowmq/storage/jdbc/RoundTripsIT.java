@@ -1,26 +1,27 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.Storage;
-import java.util.ArrayList;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.spi.storage.HoldId;
-import java.io.IOException;
-import java.util.Collections;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.spi.storage.Bytes;
-import java.net.URI;
-import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.QueueId;
-import java.nio.file.Path;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.StorageContext;
-import org.junit.jupiter.api.Test;
+import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.escrowmq.spi.storage.StorageSettings;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Counts the writer's requests to PostgreSQL. */
 class RoundTripsIT {
@@ -40,12 +41,13 @@ class RoundTripsIT {
       List<Integer> requests = new ArrayList<>();
       for (int i = 1; i <= GROUPS; i++) {
         Bytes key = Bytes.utf8("k" + i);
-        WriteBatch batch = WriteBatch.of(
-            new Mutation.Require("kit", key, Mutation.Require.ABSENT),
-            new Mutation.Put("kit", key, key),
-            new Mutation.Hold(new HoldId(1, i), QUEUE, MESSAGE, HoldKind.TRANSACTION, 1, key),
-            new Mutation.Release(new HoldId(1, i - 1)),
-            new Mutation.Append(QUEUE, MESSAGE));
+        WriteBatch batch =
+            WriteBatch.of(
+                new Mutation.Require("kit", key, Mutation.Require.ABSENT),
+                new Mutation.Put("kit", key, key),
+                new Mutation.Hold(new HoldId(1, i), QUEUE, MESSAGE, HoldKind.TRANSACTION, 1, key),
+                new Mutation.Release(new HoldId(1, i - 1)),
+                new Mutation.Append(QUEUE, MESSAGE));
         int before = proxy.requests();
         storage.write(batch).toCompletableFuture().join();
         requests.add(proxy.requests() - before);
