@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -105,16 +104,23 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
   private static BoundStatement extended(
       String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
     if (rows.size() == 1) {
-      return repeated("", sql, "", types, rows);
+      return repeated(new StringJoiner(""), sql, types, rows);
     }
     Matcher insert = INSERT.matcher(sql);
     if (insert.matches()) {
-      return repeated(insert.group(1), insert.group(2), ",", types, rows);
+      return repeated(new StringJoiner(",", insert.group(1), ""), insert.group(2), types, rows);
     }
     Matcher delete = DELETE.matcher(sql);
     Matcher byKey = BY_KEY.matcher(sql);
     if (delete.matches()) {
-      return repeated(delete.group(1), "(" + delete.group(2) + ")", " or ", types, rows);
+      return byKey.matches()
+          ? repeated(
+              new StringJoiner(",", delete.group(1) + byKey.group(2) + " in (", ")"),
+              "?",
+              types,
+              rows)
+          : repeated(
+              new StringJoiner(") or (", delete.group(1) + "(", ")"), delete.group(2), types, rows);
     }
     if (!byKey.matches()) {
       throw new IllegalArgumentException("the statement cannot be extended to many rows: " + sql);
@@ -124,19 +130,15 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
 
   /** Repeats a part of the statement for each row. */
   private static BoundStatement repeated(
-      String start,
-      String part,
-      String separator,
-      List<ColumnType> types,
-      List<@Nullable Object[]> rows) {
+      StringJoiner sql, String part, List<ColumnType> types, List<@Nullable Object[]> rows) {
     List<ColumnType> allTypes = new ArrayList<>(rows.size() * types.size());
     List<@Nullable Object> values = new ArrayList<>(rows.size() * types.size());
     for (@Nullable Object[] row : rows) {
+      sql.add(part);
       allTypes.addAll(types);
       values.addAll(Arrays.asList(row));
     }
-    String sql = start + String.join(separator, Collections.nCopies(rows.size(), part));
-    return new BoundStatement(sql, allTypes, values);
+    return new BoundStatement(sql.toString(), allTypes, values);
   }
 
   /**

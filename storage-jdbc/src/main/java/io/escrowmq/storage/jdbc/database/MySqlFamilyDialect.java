@@ -69,11 +69,15 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
         || product.kind() == DatabaseProduct.Kind.OCEANBASE;
   }
 
-  /** Returns false if the URL or a proxy forbids several statements in one request. */
+  /**
+   * Returns false if the URL or a proxy forbids several statements in one request, or if the
+   * session has a character set in which the driver's escaping of values is not safe.
+   */
   private boolean acceptsMultipleStatements(Handle handle) throws SQLException {
-    BoundStatement nothing = BoundStatement.of("do 1");
+    BoundStatement query =
+        BoundStatement.of("select 1 from dual where @@character_set_client = 'utf8mb4'");
     try {
-      return executeTogether(handle, List.of(nothing, nothing))[1] == 0;
+      return executeTogether(handle, List.of(query, query))[1] == 1;
     } catch (SQLException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;

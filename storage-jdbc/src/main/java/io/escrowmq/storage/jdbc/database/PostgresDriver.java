@@ -38,6 +38,10 @@ record PostgresDriver() implements DatabaseDriver {
     properties.setProperty("loginTimeout", "5");
     properties.setProperty("socketTimeout", "20");
     properties.setProperty("tcpKeepAlive", "true");
+    if (role.equals(ConnectionFactory.WRITER)) {
+      // Bounds the database's memory for plans: each entry has all statements of a group.
+      properties.setProperty("preparedStatementCacheQueries", "64");
+    }
     return properties;
   }
 
