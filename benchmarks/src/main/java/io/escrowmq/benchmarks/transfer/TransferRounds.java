@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,14 +28,18 @@ final class TransferRounds {
   private final Map<String, RoundResults> results = new HashMap<>();
   private final Map<String, CpuNanos> cpu = new HashMap<>();
 
-  private record CpuNanos(long application, long database, long broker) {
+  private record CpuNanos(long application, long database, long broker, long compiler) {
     CpuNanos plus(CpuNanos other) {
       return new CpuNanos(
-          application + other.application, database + other.database, broker + other.broker);
+          application + other.application,
+          database + other.database,
+          broker + other.broker,
+          compiler + other.compiler);
     }
 
     CpuNanos minus(CpuNanos other) {
-      return plus(new CpuNanos(-other.application, -other.database, -other.broker));
+      return plus(
+          new CpuNanos(-other.application, -other.database, -other.broker, -other.compiler));
     }
   }
 
@@ -75,7 +80,7 @@ final class TransferRounds {
   }
 
   /** Lets the JIT compilers finish, which get little processor time beside the load. */
-  private void awaitIdle(RunningSide side) {
+  private void awaitIdle(RunningSide side) throws IOException {
     for (int check = 0; check < MAX_IDLE_CHECKS; check++) {
       CpuNanos before = cpuNanos(side);
       ClientLoad.awaitDue(System.nanoTime() + IDLE_CHECK_NANOS);
@@ -86,33 +91,35 @@ final class TransferRounds {
     }
   }
 
-  private CpuNanos cpuNanos(RunningSide side) {
+  private CpuNanos cpuNanos(RunningSide side) throws IOException {
     return new CpuNanos(
         BenchmarkProcesses.ownCpuTime().toNanos(),
         BenchmarkProcesses.cpuNanosWithChildren(database),
-        side.broker() == null ? 0 : BenchmarkProcesses.cpuNanos(side.broker()));
+        side.broker() == null ? 0 : BenchmarkProcesses.cpuNanos(side.broker()),
+        side.broker() == null ? 0 : BenchmarkProcesses.compilerNanos(side.broker()));
   }
 
   /** Prints the results, with the ratios of the rates or, for a paced load, of the medians. */
   void print(BenchmarkSetup setup, String title) {
     List<String> baselines = BASELINES.stream().filter(results::containsKey).toList();
     setup.print(
-        "%n%s%n%26s %8s %8s  %-26s",
-        title, "transfers/s", "p50 ms", "p99 ms", "CPU us: app, db, broker");
+        "%n%s%n%26s %8s %8s  %-35s",
+        title, "transfers/s", "p50 ms", "p99 ms", "CPU us: app, db, broker, its JIT");
     baselines.forEach(name -> setup.print(" %14s", "to " + name));
     for (RunningSide side : sides) {
       LoadResult sum = sum(side.name());
       CpuNanos used = Objects.requireNonNull(cpu.get(side.name()));
       double divisor = sum.operations() * 1e3;
       setup.print(
-          "%n  %-14s %,9.0f %8.2f %8.2f  %11.0f %5.0f %5.0f   ",
+          "%n  %-14s %,9.0f %8.2f %8.2f  %11.0f %5.0f %5.0f %8.0f   ",
           side.name(),
           sum.perSecond(),
           sum.millis(50),
           sum.millis(99),
           used.application() / divisor,
           used.database() / divisor,
-          used.broker() / divisor);
+          used.broker() / divisor,
+          used.compiler() / divisor);
       baselines.forEach(name -> setup.print(" %14.2f", figure(sum) / figure(sum(name))));
     }
     setup.print("%n");
