@@ -11,6 +11,9 @@ JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=a
 # Objects that survive two collections are long-lived here, and copying them again would only lengthen the pauses.
 # A server without a collection for a minute runs one, which returns unused heap to the operating system.
 SERVER_FLAGS="$JAVA_FLAGS -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=60000"
+# G1 marks the heap when 60 % of it is old, and then leaves 60 % free. With its defaults, G1 marks a small heap after every third
+# collection, and each marking includes a pause of 20 ms.
+SERVER_FLAGS="$SERVER_FLAGS -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=60 -XX:MinHeapFreeRatio=60"
 # Only on Linux: huge pages save a tenth of the CPU time per transactional message, and trimming returns the native memory that the
 # JIT compiler and RocksDB have freed.
 [ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=5000"
