@@ -69,15 +69,15 @@
 #escrowmq.storage.commitlog.direct-io-cache-bytes: 64MB
 # Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB. The default shrinks with a heap below 512 MB.
 #escrowmq.storage.commitlog.ring-bytes: 64MB
-# Maximum number of bytes written before one sync.
+# Maximum number of bytes written before one sync. If it is not set, the limit grows to an eighth of ring-bytes, at most 8 MB.
 #escrowmq.storage.commitlog.group-bytes: 1MB
 # Maximum number of log bytes between two checkpoints; limits the work of a restart.
 #escrowmq.storage.commitlog.checkpoint-log-bytes: 256MB
 # Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.commitlog.checkpoint-interval-ms: 60000
-# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit.
+# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit. If it is not set, the rate grows up to eightfold while syncs stay fast.
 #escrowmq.storage.commitlog.cold-read-bytes-per-second: 64MB
-# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.
+# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB. If it is not set, more than 128 MB stay only once data is read repeatedly.
 #escrowmq.storage.commitlog.cold-read-cache-bytes: 1GB
 # Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.commitlog.retention-interval-ms: 60000
@@ -141,21 +141,21 @@
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.raft.first-segment-bytes: 16MB
-# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device.
+# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device. Large writes to the Raft log and to a follower's log bypass the page cache with either value.
 #escrowmq.storage.raft.direct-io: false
 # With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
 #escrowmq.storage.raft.direct-io-cache-bytes: 64MB
 # Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB. The default shrinks with a heap below 512 MB.
 #escrowmq.storage.raft.ring-bytes: 64MB
-# Maximum number of bytes written before one sync.
+# Maximum number of bytes written before one sync. If it is not set, the limit grows to an eighth of ring-bytes, at most 8 MB. A replicated group has at most 2 MB.
 #escrowmq.storage.raft.group-bytes: 1MB
 # Maximum number of log bytes between two checkpoints; limits the work of a restart.
 #escrowmq.storage.raft.checkpoint-log-bytes: 256MB
 # Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.raft.checkpoint-interval-ms: 60000
-# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit.
+# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit. If it is not set, the rate grows up to eightfold while syncs stay fast.
 #escrowmq.storage.raft.cold-read-bytes-per-second: 64MB
-# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.
+# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB. If it is not set, more than 128 MB stay only once data is read repeatedly.
 #escrowmq.storage.raft.cold-read-cache-bytes: 1GB
 # Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.raft.retention-interval-ms: 60000

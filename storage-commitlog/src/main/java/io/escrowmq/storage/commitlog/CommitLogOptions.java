@@ -37,6 +37,14 @@ record CommitLogOptions(
   private static final int SEGMENT_DIVISOR = 32;
   private static final int SPARE_DIVISOR = 16;
 
+  // A group contains only the writes that are waiting, so a high limit delays nothing under a light
+  // load.
+  private static final int GROUPS_PER_RING = 8;
+  private static final long MAX_DEFAULT_GROUP_BYTES = 8 * MIB;
+
+  private static final long MAX_DEFAULT_COLD_READ_RATE = 512 * MIB;
+  private static final long MIN_DEFAULT_COLD_READ_CACHE = 128 * MIB;
+
   private static final StorageOption SEGMENT =
       StorageOption.size(
           "segment-bytes",
@@ -69,7 +77,10 @@ record CommitLogOptions(
           "Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB."
               + " The default shrinks with a heap below 512 MB.");
   private static final StorageOption GROUP =
-      StorageOption.size("group-bytes", MIB, "Maximum number of bytes written before one sync.");
+      StorageOption.size(
+          "group-bytes",
+          MIB,
+          "Maximum number of bytes written before one sync. If it is not set, the limit grows to an eighth of ring-bytes, at most 8 MB.");
   private static final StorageOption CHECKPOINT_LOG =
       StorageOption.size(
           "checkpoint-log-bytes",
@@ -85,12 +96,12 @@ record CommitLogOptions(
           "cold-read-bytes-per-second",
           64 * MIB,
           "While producers are sending, consumers read a backlog from disk at most this much"
-              + " faster than the log is written; 0 for no limit.");
+              + " faster than the log is written; 0 for no limit. If it is not set, the rate grows up to eightfold while syncs stay fast.");
   private static final StorageOption COLD_READ_CACHE =
       StorageOption.size(
           "cold-read-cache-bytes",
           1024 * MIB,
-          "How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.");
+          "How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB. If it is not set, more than 128 MB stay only once data is read repeatedly.");
   private static final StorageOption DISK_REFUSE =
       StorageOption.number(
           "disk-refuse-segment-percent",
@@ -136,7 +147,12 @@ record CommitLogOptions(
             (int) ringBytes,
             pages(segmentBytes),
             pages(Math.min(firstBytes, segmentBytes)),
-            (int) reader.number(GROUP, 4096, 64 * MIB),
+            (int)
+                reader.number(
+                    GROUP.key(),
+                    Math.clamp(ringBytes / GROUPS_PER_RING, MIB, MAX_DEFAULT_GROUP_BYTES),
+                    4096,
+                    64 * MIB),
             reader.number(CHECKPOINT_LOG, 64 * 1024, Long.MAX_VALUE),
             reader.number(CHECKPOINT_INTERVAL, 1, Long.MAX_VALUE),
             reader.number(FileStoreOptions.RETENTION_INTERVAL, 0, Long.MAX_VALUE),
@@ -156,7 +172,13 @@ record CommitLogOptions(
       reader.refuse(
           COLD_READ_RATE.key(), "must be 0 or at least 1MB, got " + OptionReader.size(rate));
     }
-    return new ColdReadLoader.Limits(rate, reader.number(COLD_READ_CACHE, 16 * MIB, 65_536 * MIB));
+    long maxRate =
+        reader.number(COLD_READ_RATE.key(), MAX_DEFAULT_COLD_READ_RATE, 0, Long.MAX_VALUE);
+    return new ColdReadLoader.Limits(
+        rate,
+        maxRate,
+        reader.number(COLD_READ_CACHE.key(), MIN_DEFAULT_COLD_READ_CACHE, 16 * MIB, 65_536 * MIB),
+        reader.number(COLD_READ_CACHE, 16 * MIB, 65_536 * MIB));
   }
 
   private static SegmentOptions segmentFiles(

@@ -155,6 +155,7 @@ final class CommitLogRuntime implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    files.segments().spares().stopPacing();
     scheduler.close();
     frameRingBuffer.stopClaims();
     thread.close();
@@ -166,7 +167,9 @@ final class CommitLogRuntime implements AutoCloseable {
     MappedPageCache cache = new MappedPageCache(files.segments());
     return new RecordReader(
         files.segments(),
-        opened.add(new ColdReadLoader(cache, device::written, files.options().coldReads(), time)));
+        opened.add(
+            new ColdReadLoader(
+                cache, device::written, files.options().coldReads(), files.stalls(), time)));
   }
 
   private BatchSequencer sequencer(TimeSource time, LogOutput output, AppendListeners listeners) {

@@ -49,9 +49,11 @@ record RecoveredLog(
     Path directory = settings.directory();
     Disk disk = context.disk();
     closeableStack.add(DirectoryLock.take(directory));
+    StallLog stalls = new StallLog(context.time()::nanos);
     LogSegments segments =
         closeableStack.add(
-            LogSegments.open(disk, directory.resolve(LOG), kind.log(), options.segmentFiles()));
+            LogSegments.open(
+                disk, directory.resolve(LOG), kind.log(), options.segmentFiles(), stalls));
     DiskPressure pressure = new DiskPressure(disk, directory, options.disk(), segments.spares());
     pressure.sample();
     SegmentPreallocator preallocator =
@@ -75,7 +77,7 @@ record RecoveredLog(
         closeableStack.add(recovered.logViews()),
         recovered.rules(),
         mark,
-        new StallLog(context.time()::nanos),
+        stalls,
         kind.log() == LogKind.REPLICATED ? recovered.end().endBefore(segments) : recovered.end());
   }
 }

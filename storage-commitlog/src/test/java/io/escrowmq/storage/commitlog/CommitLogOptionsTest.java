@@ -63,6 +63,18 @@ class CommitLogOptionsTest {
         .isEqualTo(128L << 20);
   }
 
+  @Test
+  void groupsAndColdReadsGrowOnlyIfTheirLimitsAreNotSet() {
+    assertThat(parse(Map.of()).groupBytes()).isEqualTo(8 << 20);
+    assertThat(parse(Map.of("ring-bytes", "8388608")).groupBytes()).isEqualTo(1 << 20);
+    assertThat(parse(Map.of()).coldReads().maxExtraBytesPerSecond()).isEqualTo(512L << 20);
+
+    CommitLogOptions explicit =
+        parse(Map.of("group-bytes", "1048576", "cold-read-bytes-per-second", "67108864"));
+    assertThat(explicit.groupBytes()).isEqualTo(1 << 20);
+    assertThat(explicit.coldReads().maxExtraBytesPerSecond()).isEqualTo(64L << 20);
+  }
+
   private static CommitLogOptions parse(Map<String, String> options) {
     return CommitLogOptions.of(options, RetentionPolicy.DEFAULT);
   }

@@ -62,6 +62,16 @@ public final class StallLog {
     return StallCause.OTHER;
   }
 
+  /** Returns the duration of the longest stall that ended within the given time; 0 for none. */
+  public synchronized long longestNanos(StallCause cause, long withinNanos) {
+    long now = nanoClock.getAsLong();
+    return stalls.getOrDefault(cause, new ArrayDeque<>()).stream()
+        .filter(stall -> now - stall.endNanos() < withinNanos)
+        .mapToLong(stall -> stall.endNanos() - stall.startNanos())
+        .max()
+        .orElse(0);
+  }
+
   private synchronized void add(StallCause cause, long startNanos) {
     ArrayDeque<Stall> recent = stalls.computeIfAbsent(cause, _ -> new ArrayDeque<>());
     long start = startNanos;

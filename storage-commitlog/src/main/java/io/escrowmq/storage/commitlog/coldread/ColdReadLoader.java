@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.coldread.LoadedRanges.Range;
 import java.io.IOException;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,17 +35,21 @@ public final class ColdReadLoader implements AutoCloseable {
   /** The unit in which data is looked for in the page cache, and loaded if missing. */
   static final int CHUNK_BYTES = 64 << 10;
 
-  /** The unit of read-ahead. A larger read would delay the log's syncs for longer. */
-  static final int WINDOW_BYTES = 1 << 20;
+  /**
+   * The unit of read-ahead: one huge page. A larger read would delay the log's syncs for longer.
+   */
+  static final int WINDOW_BYTES = 2 << 20;
 
   private static final int READ_AHEAD_WINDOWS = 3;
 
   /**
    * A read counts as sequential if at least this many chunks were read within the {@link
-   * #WINDOW_BYTES} before its position.
+   * #RECENT_CHUNKS} before its position.
    */
   private static final int MIN_SEQUENTIAL_CHUNKS = 4;
 
+  private static final int RECENT_CHUNKS = 16;
+  private static final long MAX_YIELD_NANOS = 10_000_000;
   private static final int THREADS = 4;
   private static final int CHECK_SLOTS = 4096;
 
@@ -58,6 +65,7 @@ public final class ColdReadLoader implements AutoCloseable {
   private final LongSupplier logEnd;
   private final long endAtOpening;
   private final TimeSource time;
+  private final StallLog stalls;
   private final ColdReadBudget budget;
   private final LoadedRanges loaded;
   private final AtomicLong loadedBytes = new AtomicLong();
@@ -78,26 +86,42 @@ public final class ColdReadLoader implements AutoCloseable {
           THREADS, Thread.ofPlatform().daemon().name("commitlog-cold-read-", 0).factory());
 
   /**
+   * The thread that reads ahead while producers are sending, so that a sync waits behind at most
+   * one window.
+   */
+  private final ExecutorService serialReadAhead =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("commitlog-cold-read-ahead").factory());
+
+  /**
    * The limits of cold reads.
    *
-   * @param extraBytesPerSecond the amount by which cold reads may exceed the write rate while
+   * @param minExtraBytesPerSecond the amount by which cold reads may exceed the write rate while
    *     producers are sending; 0 for no limit
-   * @param cacheBytes the amount of loaded data that stays in the page cache
+   * @param maxExtraBytesPerSecond the value to which that amount grows while writes stay fast
+   * @param minCacheBytes the amount of loaded data that stays in the page cache
+   * @param maxCacheBytes the value to which that amount grows if dropped data is read again
    */
-  public record Limits(long extraBytesPerSecond, long cacheBytes) {}
+  public record Limits(
+      long minExtraBytesPerSecond,
+      long maxExtraBytesPerSecond,
+      long minCacheBytes,
+      long maxCacheBytes) {}
 
   /**
    * Creates a loader, whose threads start with the first cold read.
    *
    * @param logEnd returns the position up to which the log is written
    */
-  public ColdReadLoader(PageCache cache, LongSupplier logEnd, Limits limits, TimeSource time) {
+  public ColdReadLoader(
+      PageCache cache, LongSupplier logEnd, Limits limits, StallLog stalls, TimeSource time) {
     this.cache = cache;
     this.logEnd = logEnd;
     this.endAtOpening = logEnd.getAsLong();
     this.time = time;
-    this.budget = new ColdReadBudget(limits.extraBytesPerSecond(), logEnd, time);
-    this.loaded = new LoadedRanges(limits.cacheBytes());
+    this.stalls = stalls;
+    this.budget = new ColdReadBudget(limits, logEnd, stalls, time);
+    this.loaded = new LoadedRanges(limits.minCacheBytes(), limits.maxCacheBytes());
   }
 
   /**
@@ -133,6 +157,8 @@ public final class ColdReadLoader implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdown();
+    serialReadAhead.shutdown();
+    Threads.awaitEnd(serialReadAhead, "reading ahead in the log");
     Threads.awaitEnd(threads, "reading the log");
   }
 
@@ -182,7 +208,7 @@ public final class ColdReadLoader implements AutoCloseable {
 
   private boolean isSequential(long chunk) {
     int read = 0;
-    for (long before = Math.max(chunk - WINDOW_BYTES / CHUNK_BYTES, 0); before < chunk; before++) {
+    for (long before = Math.max(chunk - RECENT_CHUNKS, 0); before < chunk; before++) {
       read += checks.get(slot(before)) >>> PERIOD_BITS == before + 1 ? 1 : 0;
     }
     return read >= MIN_SEQUENTIAL_CHUNKS;
@@ -208,7 +234,11 @@ public final class ColdReadLoader implements AutoCloseable {
       pause(waitNanos);
     }
     try {
-      threads.execute(() -> run(range, evicted, load));
+      if (range.sizeBytes() == WINDOW_BYTES && budget.isLimiting()) {
+        serialReadAhead.execute(() -> runAndYield(range, evicted, load));
+      } else {
+        threads.execute(() -> run(range, evicted, load));
+      }
     } catch (RejectedExecutionException e) {
       load.completeExceptionally(e);
       throw new StorageException.Closed();
@@ -221,6 +251,17 @@ public final class ColdReadLoader implements AutoCloseable {
     new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, NANOSECONDS).join();
   }
 
+  /**
+   * Loads a range, and then leaves the disk to the log for as long as the load took. A sync
+   * consists of up to four consecutive requests, each of which would otherwise wait behind another
+   * window.
+   */
+  private void runAndYield(Range range, List<Range> evicted, CompletableFuture<Void> load) {
+    long start = time.nanos();
+    run(range, evicted, load);
+    LockSupport.parkNanos(this, Math.min(time.nanos() - start, MAX_YIELD_NANOS));
+  }
+
   private void run(Range range, List<Range> evicted, CompletableFuture<Void> load) {
     try {
       for (Range old : evicted) {
@@ -230,7 +271,9 @@ public final class ColdReadLoader implements AutoCloseable {
         cache.drop(old.from(), old.to());
       }
       long end = writtenEnd(range);
+      long start = stalls.start();
       cache.load(range.from(), end);
+      stalls.end(StallCause.BACKLOG, start);
       loadedBytes.addAndGet(Math.max(end - range.from(), 0));
       load.complete(null);
     } catch (IOException | RuntimeException | Error e) {

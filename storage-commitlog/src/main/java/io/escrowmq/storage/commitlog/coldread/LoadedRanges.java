@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ranges of the log that cold reads have loaded or are loading, oldest first, up to a total
- * size. Thread-safe.
+ * size. That size grows, up to a maximum, to the size that would have saved a repeated load. A
+ * single reader thus reuses a few pages, instead of making the system provide new ones.
+ * Thread-safe.
  */
 final class LoadedRanges {
 
@@ -30,9 +32,16 @@ final class LoadedRanges {
 
   private final long maxBytes;
   private final LinkedHashMap<Range, CompletableFuture<Void>> loads = new LinkedHashMap<>();
+
+  /** The value of {@code addedBytes} before each of the latest loads, oldest first. */
+  private final LinkedHashMap<Range, Long> history = new LinkedHashMap<>();
+
+  private long addedBytes;
+  private long limitBytes;
   private long bytes;
 
-  LoadedRanges(long maxBytes) {
+  LoadedRanges(long minBytes, long maxBytes) {
+    this.limitBytes = minBytes;
     this.maxBytes = maxBytes;
   }
 
@@ -43,15 +52,29 @@ final class LoadedRanges {
 
   /** Adds a load as the newest one, and returns the old ranges that no longer fit. */
   synchronized List<Range> add(Range range, CompletableFuture<Void> load) {
+    if (limitBytes < maxBytes) {
+      growIfRepeated(range);
+    }
     if (loads.putLast(range, load) == null) {
       bytes += range.sizeBytes();
     }
     List<Range> evicted = new ArrayList<>();
-    while (bytes > maxBytes) {
+    while (bytes > limitBytes) {
       Range oldest = loads.pollFirstEntry().getKey();
       bytes -= oldest.sizeBytes();
       evicted.add(oldest);
     }
     return evicted;
+  }
+
+  private void growIfRepeated(Range range) {
+    Long earlier = history.putLast(range, addedBytes);
+    if (earlier != null) {
+      limitBytes = Math.max(limitBytes, addedBytes - earlier);
+    }
+    addedBytes += range.sizeBytes();
+    while (addedBytes - history.firstEntry().getValue() > maxBytes) {
+      history.pollFirstEntry();
+    }
   }
 }

@@ -231,7 +231,8 @@ public final class LogSegment {
     }
   }
 
-  private synchronized FileChannel openReadChannel() throws IOException {
+  /** Returns the shared read-only channel. The caller holds a reference. */
+  synchronized FileChannel openReadChannel() throws IOException {
     FileChannel channel = readChannel;
     if (channel == null || !channel.isOpen()) {
       channel = FileChannel.open(path, StandardOpenOption.READ);

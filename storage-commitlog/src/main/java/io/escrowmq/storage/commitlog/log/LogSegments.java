@@ -3,6 +3,7 @@ package io.escrowmq.storage.commitlog.log;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.DiskFile;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,8 @@ public final class LogSegments implements AutoCloseable {
   private final AtomicLong recycled = new AtomicLong();
   private volatile long storeId;
 
-  private LogSegments(Disk disk, Path directory, LogKind kind, SegmentOptions options) {
+  private LogSegments(
+      Disk disk, Path directory, LogKind kind, SegmentOptions options, StallLog stalls) {
     this.kind = kind;
     this.disk = disk;
     this.directory = directory;
@@ -58,7 +60,7 @@ public final class LogSegments implements AutoCloseable {
     // A replicated log does not recycle segments. The files of all members must be identical, and
     // each recycled segment has a random salt.
     long spareBytes = kind == LogKind.SINGLE ? options.spareBytes() : 0;
-    this.spares = new SpareFiles(disk, directory, options.segmentBytes(), spareBytes);
+    this.spares = new SpareFiles(disk, directory, options.segmentBytes(), spareBytes, stalls);
   }
 
   /**
@@ -69,10 +71,11 @@ public final class LogSegments implements AutoCloseable {
    *     requested, or if a newer server has opened the log; a replicated log may begin with the
    *     segments of a single node
    */
-  public static LogSegments open(Disk disk, Path directory, LogKind kind, SegmentOptions options)
+  public static LogSegments open(
+      Disk disk, Path directory, LogKind kind, SegmentOptions options, StallLog stalls)
       throws IOException {
     Files.createDirectories(directory);
-    LogSegments segments = new LogSegments(disk, directory, kind, options);
+    LogSegments segments = new LogSegments(disk, directory, kind, options, stalls);
     try {
       FormatMarker.check(directory);
       segments.openFiles();
@@ -271,6 +274,10 @@ public final class LogSegments implements AutoCloseable {
     unregister(segment);
     if (spares.add(segment, steadyMs)) {
       unregistered = null;
+    } else {
+      // The steps end when the log gains a segment, so that retention keeps up with any write rate.
+      long size = sizeBytes();
+      spares.deleteGraduallyIfExclusive(segment.path(), segment, () -> sizeBytes() > size);
     }
     deleteUnregistered();
   }

@@ -6,11 +6,13 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.escrowmq.storage.commitlog.coldread.PageCache;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 
 /**
  * Controls the page cache through the mappings of the segments, with madvise(2) on Linux. Elsewhere
@@ -27,7 +29,11 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
    */
   private static final long PAGE_BYTES = 4096;
 
+  private static final long HUGE_PAGE_BYTES = 2 << 20;
+
+  private static final int MADV_RANDOM = 1;
   private static final int MADV_WILLNEED = 3;
+  private static final int MADV_HUGEPAGE = 14;
 
   /** Since Linux 5.4. */
   private static final int MADV_PAGEOUT = 21;
@@ -52,6 +58,9 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
         from,
         to,
         (segment, position, pages) -> {
+          if (LINUX && pages.byteSize() >= HUGE_PAGE_BYTES) {
+            loadHugePage(segment, position);
+          }
           // WILLNEED reads exactly this range. A page fault alone would also read its neighbours.
           advise(pages, MADV_WILLNEED);
           if (!advise(pages, MADV_POPULATE_READ)) {
@@ -66,6 +75,29 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
   @Override
   public void drop(long from, long to) throws IOException {
     visit(from, to, (_, _, pages) -> advise(pages, MADV_PAGEOUT));
+  }
+
+  /**
+   * Tries to load the first huge page of the file that starts at or after the position. That takes
+   * a tenth of the processor time of small pages. A kernel or file system without huge pages loads
+   * small pages or nothing. The advice applies to a temporary mapping, so that faults in the
+   * readers' mapping stay small.
+   */
+  private static void loadHugePage(LogSegment segment, long position) throws IOException {
+    long offset = (position - segment.base() + HUGE_PAGE_BYTES - 1) & -HUGE_PAGE_BYTES;
+    if (segment.base() + offset + HUGE_PAGE_BYTES > segment.end()) {
+      return;
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment page =
+          segment
+              .openReadChannel()
+              .map(FileChannel.MapMode.READ_ONLY, offset, HUGE_PAGE_BYTES, arena);
+      // Without RANDOM, the kernel would also read the next huge page.
+      if (advise(page, MADV_HUGEPAGE) && advise(page, MADV_RANDOM)) {
+        advise(page.asSlice(0, PAGE_BYTES), MADV_POPULATE_READ);
+      }
+    }
   }
 
   private boolean visit(long from, long to, PartVisitor visitor) throws IOException {

@@ -1,12 +1,14 @@
 package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,10 +36,13 @@ public final class SpareFiles {
   private final Path directory;
   private final long segmentBytes;
   private final long maxFiles;
+  private final GradualFileDeleter deleter;
   private final ConcurrentLinkedQueue<Spare> spares = new ConcurrentLinkedQueue<>();
   private volatile boolean underPressure;
+  private volatile boolean closing;
 
-  SpareFiles(Disk disk, Path directory, long segmentBytes, long maxBytes) {
+  SpareFiles(Disk disk, Path directory, long segmentBytes, long maxBytes, StallLog stalls) {
+    this.deleter = new GradualFileDeleter(disk, stalls);
     this.disk = disk;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
@@ -79,7 +84,7 @@ public final class SpareFiles {
   Optional<Path> take(long capacity) throws IOException {
     for (Spare spare : spares) {
       if (capacity == segmentBytes && spare.former().isClosed() && spares.remove(spare)) {
-        if (isExclusive(spare)) {
+        if (isExclusive(spare.path(), spare.former())) {
           return Optional.of(spare.path());
         }
         Files.deleteIfExists(spare.path());
@@ -92,8 +97,23 @@ public final class SpareFiles {
   public void deleteExpired(long steadyMs) throws IOException {
     for (Spare spare : spares) {
       if (steadyMs - spare.sinceMs() >= MAX_AGE_MS && spares.remove(spare)) {
+        deleteGraduallyIfExclusive(spare.path(), spare.former(), () -> false);
         Files.deleteIfExists(spare.path());
       }
+    }
+  }
+
+  /**
+   * Deletes the file of an expired segment in steps, which end early if {@code urgent} is true or
+   * the disk is nearly full. Does nothing if the file is small, or if truncating the file could
+   * affect a reader or a backup; the caller then deletes the file.
+   */
+  void deleteGraduallyIfExclusive(Path file, LogSegment former, BooleanSupplier urgent)
+      throws IOException {
+    if (former.end() - former.base() > GradualFileDeleter.STEP_BYTES
+        && former.isClosed()
+        && isExclusive(file, former)) {
+      deleter.delete(file, () -> underPressure || closing || urgent.getAsBoolean());
     }
   }
 
@@ -104,6 +124,13 @@ public final class SpareFiles {
   boolean yieldSpace(boolean aboveLimit, long usableBytes) throws IOException {
     underPressure = aboveLimit || usableBytes < segmentBytes;
     return underPressure && deleteAll();
+  }
+
+  /**
+   * Makes current and later deletions run at full speed, because the store waits for them to close.
+   */
+  public void stopPacing() {
+    closing = true;
   }
 
   /** Deletes all waiting files. Returns whether there was one. */
@@ -134,9 +161,8 @@ public final class SpareFiles {
    * overwritten. A socket can still refer to the file's cached pages after {@code sendfile} returns
    * (see the notes of sendfile(2)), and a slow client would then receive the new bytes.
    */
-  private static boolean isExclusive(Spare spare) throws IOException {
-    return hasOneLink(spare.path())
-        && (!spare.former().mayBeInSockets() || NativeFiles.evict(spare.path()));
+  private static boolean isExclusive(Path file, LogSegment former) throws IOException {
+    return hasOneLink(file) && (!former.mayBeInSockets() || NativeFiles.evict(file));
   }
 
   /**

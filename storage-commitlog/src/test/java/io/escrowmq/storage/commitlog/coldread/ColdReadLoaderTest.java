@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallCause;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,9 +31,14 @@ final class ColdReadLoaderTest {
   private final FakePageCache cache = new FakePageCache();
   private final AtomicLong logEnd = new AtomicLong(END);
   private final ManualTimeSource time = new ManualTimeSource();
+  private final StallLog stalls = new StallLog(time::nanos);
   private final ColdReadLoader loader =
       new ColdReadLoader(
-          cache, logEnd::get, new ColdReadLoader.Limits(1024 * MIB, CACHE_BYTES), time);
+          cache,
+          logEnd::get,
+          new ColdReadLoader.Limits(1024 * MIB, 1024 * MIB, CACHE_BYTES, 4 * CACHE_BYTES),
+          stalls,
+          time);
 
   @AfterEach
   void close() {
@@ -147,7 +155,7 @@ final class ColdReadLoaderTest {
 
   @Test
   void theBudgetIsTheWriteRatePlusTheSettingWhileProducersSend() {
-    ColdReadBudget budget = new ColdReadBudget(60 * MIB, logEnd::get, time);
+    ColdReadBudget budget = budget(60, 60);
     logEnd.addAndGet(40 * MIB);
     time.advanceMs(1000);
 
@@ -164,12 +172,76 @@ final class ColdReadLoaderTest {
 
   @Test
   void aBudgetOfZeroIsUnlimited() {
-    ColdReadBudget budget = new ColdReadBudget(0, logEnd::get, time);
+    ColdReadBudget budget = budget(0, 0);
     logEnd.addAndGet(40 * MIB);
     time.advanceMs(1000);
 
     assertThat(budget.reserve(END)).isZero();
     assertThat(budget.reserve(END)).isZero();
+  }
+
+  @Test
+  void theExtraRateGrowsToItsLimitAndHalvesAfterASlowWrite() {
+    ColdReadBudget budget = budget(60, 180);
+    assertThat(LongStream.range(0, 4).map(_ -> extraMibAfterASecond(budget, StallCause.DISK, 2)))
+        .containsExactly(60L, 120L, 180L, 180L);
+
+    assertThat(extraMibAfterASecond(budget, StallCause.DISK, 30)).isEqualTo(90);
+    assertThat(extraMibAfterASecond(budget, StallCause.REPLICATION, 30)).isEqualTo(60);
+    assertThat(extraMibAfterASecond(budget, StallCause.GC, 30)).isEqualTo(120);
+  }
+
+  @Test
+  void oneThreadReadsAheadWhileProducersSend() {
+    logEnd.addAndGet(MIB);
+    time.advanceMs(1000);
+    loader.load(0, 2 * WINDOW_BYTES);
+    cache.threads.clear();
+
+    loader.load(2 * WINDOW_BYTES, 4 * WINDOW_BYTES);
+
+    assertThat(cache.threads).hasSize(1);
+  }
+
+  @Test
+  void theCacheGrowsOnlyForASecondReaderThatItCanServe() {
+    assertThat(loadsOfTwoReaders(10)).isBetween(1000, 1020);
+    assertThat(loadsOfTwoReaders(100)).isEqualTo(1900);
+  }
+
+  /** Reads 1,000 ranges through a cache of 4 to 32 ranges, while a second reader follows. */
+  private static int loadsOfTwoReaders(int distance) {
+    LoadedRanges ranges = new LoadedRanges(4, 32);
+    int loads = 0;
+    for (int first = 0; first < 1000; first++) {
+      for (int position : new int[] {first, first - distance}) {
+        LoadedRanges.Range range = LoadedRanges.Range.around(position, 1);
+        if (position >= 0 && ranges.find(range) == null) {
+          var _ = ranges.add(range, new CompletableFuture<>());
+          loads++;
+        }
+      }
+    }
+    return loads;
+  }
+
+  private ColdReadBudget budget(long minMib, long maxMib) {
+    return new ColdReadBudget(
+        new ColdReadLoader.Limits(minMib * MIB, maxMib * MIB, CACHE_BYTES, CACHE_BYTES),
+        logEnd::get,
+        stalls,
+        time);
+  }
+
+  /** Writes 40 MiB in a second with one stall, and returns the extra rate of the next reads. */
+  private long extraMibAfterASecond(ColdReadBudget budget, StallCause cause, long stallMs) {
+    logEnd.addAndGet(40 * MIB);
+    long start = stalls.start();
+    time.advanceMs(stallMs);
+    stalls.end(cause, start);
+    time.advanceMs(1000 - stallMs);
+    assertThat(budget.reserve(MIB)).isZero();
+    return Math.round(1e9 / budget.reserve(MIB)) - 40;
   }
 
   private static final class FakePageCache implements PageCache {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -108,7 +109,11 @@ class DirectWriterTest {
   void aFileSystemWithoutDirectIoIsRefusedWithCauseAndRemedy() throws IOException {
     try (LogSegments segments =
             LogSegments.open(
-                Disk.real(), directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
+                Disk.real(),
+                directory,
+                LogKind.SINGLE,
+                new SegmentOptions(0, 0, false, 0),
+                new StallLog(() -> 0));
         DirectWriter writer =
             new DirectWriter(
                 new TailCache(CACHE_BYTES),
@@ -126,6 +131,6 @@ class DirectWriterTest {
   }
 
   private LogSegments open() throws IOException {
-    return LogSegments.open(Disk.real(), directory, LogKind.SINGLE, DIRECT);
+    return LogSegments.open(Disk.real(), directory, LogKind.SINGLE, DIRECT, new StallLog(() -> 0));
   }
 }

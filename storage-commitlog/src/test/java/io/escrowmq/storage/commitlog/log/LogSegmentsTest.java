@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,7 +49,11 @@ class LogSegmentsTest {
     Path unknown = Files.writeString(directory.resolve("0".repeat(20) + ".seg"), "a new header");
     assertThatThrownBy(() ->
             LogSegments.open(
-                Disk.real(), directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0)))
+                Disk.real(),
+                directory,
+                LogKind.SINGLE,
+                new SegmentOptions(0, 0, false, 0),
+                new StallLog(() -> 0)))
         .isInstanceOf(StorageException.Unavailable.class)
         .hasMessageContaining("format version 4");
     assertThat(unknown).hasContent("a new header");
@@ -90,7 +95,12 @@ class LogSegmentsTest {
 
   private LogSegments open(Disk disk) throws IOException {
     LogSegments segments =
-        LogSegments.open(disk, directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
+        LogSegments.open(
+            disk,
+            directory,
+            LogKind.SINGLE,
+            new SegmentOptions(0, 0, false, 0),
+            new StallLog(() -> 0));
     segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
     segments.first().write(ByteBuffer.wrap(DATA), POSITION);
     return segments;

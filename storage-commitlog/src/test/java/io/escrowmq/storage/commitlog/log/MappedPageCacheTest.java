@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
 import io.escrowmq.storage.commitlog.CommitLogEngine;
@@ -16,6 +17,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whether pages really leave the cache depends on the file system, so that is not asserted. */
 final class MappedPageCacheTest {
+
+  @Test
+  void loadsLargeRangesAtAnyAlignmentUpToTheEndOfAFile(@TempDir Path directory) throws IOException {
+    long mib = 1 << 20;
+    try (LogSegments segments =
+        LogSegments.open(
+            Disk.real(),
+            directory,
+            LogKind.SINGLE,
+            new SegmentOptions(0, 0, false, 0),
+            new StallLog(() -> 0))) {
+      segments.add(segments.create(0, 7 * mib, 0, _ -> SegmentFactory.Pace.ALLOCATE));
+      MappedPageCache cache = new MappedPageCache(segments);
+
+      for (long from : new long[] {0, 3 * mib - 4096, 5 * mib}) {
+        cache.load(from, from + 2 * mib);
+        assertThat(cache.isResident(from, from + 2 * mib)).isTrue();
+      }
+      assertThat(segments.first().path()).hasSize(7 * mib);
+    }
+  }
 
   @Test
   void loadsRangesAcrossSegmentsAndDroppingChangesNoByte(@TempDir Path directory)
@@ -34,7 +56,8 @@ final class MappedPageCacheTest {
             Disk.real(),
             directory.resolve("log"),
             LogKind.SINGLE,
-            new SegmentOptions(0, 0, false, 0))) {
+            new SegmentOptions(0, 0, false, 0),
+            new StallLog(() -> 0))) {
       MappedPageCache cache = new MappedPageCache(segments);
       long from = segments.first().end() - 70_001;
       long to = segments.first().end() + 5_003;

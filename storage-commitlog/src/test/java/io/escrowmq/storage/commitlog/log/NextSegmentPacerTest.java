@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.io.IOException;
@@ -24,7 +25,12 @@ class NextSegmentPacerTest {
     DiskPressure pressure =
         new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);
     try (LogSegments segments =
-            LogSegments.open(disk, directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
+            LogSegments.open(
+                disk,
+                directory,
+                LogKind.SINGLE,
+                new SegmentOptions(0, 0, false, 0),
+                new StallLog(() -> 0));
         SegmentPreallocator preallocator =
             new SegmentPreallocator(segments, new ManualTimeSource(), pressure, () -> {})) {
       LogSegment active = preallocator.createNow(0, CAPACITY);

@@ -42,7 +42,11 @@ class ReplicaLogTest {
   void open() throws IOException {
     segments =
         LogSegments.open(
-            disk, directory.resolve("log"), LogKind.REPLICATED, new SegmentOptions(0, 0, false, 0));
+            disk,
+            directory.resolve("log"),
+            LogKind.REPLICATED,
+            new SegmentOptions(0, 0, false, 0),
+            new StallLog(() -> 0));
     DiskPressure pressure =
         new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);
     SegmentPreallocator supply =

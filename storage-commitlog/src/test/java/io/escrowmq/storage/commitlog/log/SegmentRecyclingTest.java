@@ -9,12 +9,14 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.storage.commitlog.log.SegmentFactory.Pace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Verifies which segment files are recycled, and that their old content is never read as valid
@@ -40,6 +43,7 @@ class SegmentRecyclingTest {
   private static final int CAPACITY = 64 * 1024;
   private static final SegmentOptions OPTIONS =
       new SegmentOptions(CAPACITY, 2 * CAPACITY, false, 0);
+  private static final long LARGE = 3 * GradualFileDeleter.STEP_BYTES;
   private static final long OLD_FIRST = SegmentHeader.BYTES;
   private static final long NEW_BASE = 2 * CAPACITY;
   private static final long NEW_FIRST = NEW_BASE + SegmentHeader.BYTES;
@@ -321,6 +325,50 @@ class SegmentRecyclingTest {
     assertThat(new LogScanner(segments, NEW_FIRST).remainder().damaged()).isFalse();
   }
 
+  @Test
+  void aLargeFileShrinksInStepsAfterItsNameIsGone() throws IOException {
+    LogSegment large = largeFirstSegment();
+    int[] checks = {0};
+    try (FileChannel observer = FileChannel.open(large.path())) {
+      new GradualFileDeleter(disk, new StallLog(() -> 0))
+          .delete(
+              large.path(),
+              () -> {
+                assertThat(large.path()).doesNotExist();
+                return ++checks[0] == 2;
+              });
+
+      assertThat(observer.size())
+          .as("one step before the urgency")
+          .isEqualTo(LARGE - GradualFileDeleter.STEP_BYTES);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "backup", "reader"})
+  void anExpiredSegmentIsTruncatedOnlyWithoutAnotherUser(String user) throws IOException {
+    LogSegment large = largeFirstSegment();
+    if (user.equals("backup")) {
+      Files.createLink(root.resolve("backup"), large.path());
+    }
+    try (FileChannel observer = FileChannel.open(large.path());
+        PinnedSegment _ = user.equals("reader") ? segments.pin(NEW_BASE).orElseThrow() : null) {
+      segments.expire(large, 0);
+
+      assertThat(large.path()).doesNotExist();
+      assertThat(observer.size())
+          .isEqualTo(user.equals("none") ? GradualFileDeleter.STEP_BYTES : LARGE);
+    }
+  }
+
+  private LogSegment largeFirstSegment() throws IOException {
+    useDisk(Disk.real(), "real");
+    segments.add(segments.create(NEW_BASE, LARGE, 0, _ -> Pace.ALLOCATE));
+    segments.delete(segments.first());
+    segments.delete(segments.first());
+    return segments.first();
+  }
+
   private void useDisk(Disk other, String name) throws IOException {
     segments.close();
     disk = other;
@@ -329,14 +377,14 @@ class SegmentRecyclingTest {
 
   private void createLog(String name) throws IOException {
     directory = root.resolve(name);
-    segments = LogSegments.open(disk, directory, LogKind.SINGLE, OPTIONS);
+    segments = LogSegments.open(disk, directory, LogKind.SINGLE, OPTIONS, new StallLog(() -> 0));
     segments.add(segments.create(0, CAPACITY, 0, _ -> Pace.URGENT));
     segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> Pace.URGENT));
   }
 
   private void reopen(LogKind kind) throws IOException {
     segments.close();
-    segments = LogSegments.open(disk, directory, kind, OPTIONS);
+    segments = LogSegments.open(disk, directory, kind, OPTIONS, new StallLog(() -> 0));
   }
 
   private void fillFirst() throws IOException {
