@@ -181,7 +181,7 @@ public final class GroupCommitWriter implements Runnable {
     PreparedGroup preparedGroup;
     try {
       open.createNextBucketIfDue(time.nanos());
-      preparedGroup = open.prepare(group, time.nowMs(), cache.decisions());
+      preparedGroup = open.prepare(group, time.nowMs(), cache.decisions(), attempt > 1);
     } catch (SQLException | JdbiException e) {
       recover(group, SqlFailure.unwrap(e), attempt);
       return;

@@ -30,7 +30,7 @@ final class WriteProbe {
         PreparedBatch.of(WriteBatch.of(new Mutation.Append(QUEUE, message)), Durability.DURABLE);
     WriterJob.Write job = new WriterJob.Write(batch, new CompletableFuture<>(), 0);
     try {
-      var _ = session.prepare(List.of(job), clockMs, new StoredDecisions());
+      var _ = session.prepare(List.of(job), clockMs, new StoredDecisions(), true);
     } catch (SQLException | JdbiException e) {
       SqlFailure kind = SqlFailure.of(e);
       if (kind == SqlFailure.UNABLE || kind == SqlFailure.LOST) {

@@ -207,11 +207,14 @@ public final class WriterSession {
    * Executes the group in a transaction that is not committed yet. The group is first evaluated
    * against the {@link WriterStateCache}. Unless the database confirms that state, the group is
    * evaluated again against the tables.
+   *
+   * @param isRetry whether an earlier attempt has failed, in which case the cache is skipped
    */
-  public PreparedGroup prepare(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
+  public PreparedGroup prepare(
+      List<WriterJob.Write> group, long clockMs, StoredDecisions decisions, boolean isRetry)
       throws SQLException {
     primary.verify(handle.getConnection());
-    PreparedGroup prepared = prepareFromCache(group, clockMs, decisions);
+    PreparedGroup prepared = isRetry ? null : prepareFromCache(group, clockMs, decisions);
     if (prepared == null) {
       rollback();
       prepared = evaluate(newOverlay(group), group, clockMs, decisions);
