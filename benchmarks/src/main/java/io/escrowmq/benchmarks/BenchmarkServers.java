@@ -108,6 +108,7 @@ record BenchmarkServers(
       measurement.accept(
           new BenchmarkTarget(
               name, server.nameServer(), server.grpc(), Optional.of(server.pid()), null));
+      server.kill();
     }
   }
 
