@@ -252,14 +252,14 @@ public final class ColdReadLoader implements AutoCloseable {
   }
 
   /**
-   * Loads a range, and then leaves the disk to the log for as long as the load took. A sync
+   * Loads a range, and then leaves the disk to the log for a quarter of the load's time. A sync
    * consists of up to four consecutive requests, each of which would otherwise wait behind another
    * window.
    */
   private void runAndYield(Range range, List<Range> evicted, CompletableFuture<Void> load) {
     long start = time.nanos();
     run(range, evicted, load);
-    LockSupport.parkNanos(this, Math.min(time.nanos() - start, MAX_YIELD_NANOS));
+    LockSupport.parkNanos(this, Math.min((time.nanos() - start) / 4, MAX_YIELD_NANOS));
   }
 
   private void run(Range range, List<Range> evicted, CompletableFuture<Void> load) {

@@ -231,8 +231,7 @@ public final class LogSegment {
     }
   }
 
-  /** Returns the shared read-only channel. The caller holds a reference. */
-  synchronized FileChannel openReadChannel() throws IOException {
+  private synchronized FileChannel openReadChannel() throws IOException {
     FileChannel channel = readChannel;
     if (channel == null || !channel.isOpen()) {
       channel = FileChannel.open(path, StandardOpenOption.READ);

@@ -13,6 +13,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
 /**
  * Controls the page cache through the mappings of the segments, with madvise(2) on Linux. Elsewhere
@@ -30,6 +33,7 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
   private static final long PAGE_BYTES = 4096;
 
   private static final long HUGE_PAGE_BYTES = 2 << 20;
+  private static final boolean HAS_HUGE_PAGES = hasHugePages();
 
   private static final int MADV_RANDOM = 1;
   private static final int MADV_WILLNEED = 3;
@@ -58,7 +62,7 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
         from,
         to,
         (segment, position, pages) -> {
-          if (LINUX && pages.byteSize() >= HUGE_PAGE_BYTES) {
+          if (HAS_HUGE_PAGES && pages.byteSize() >= HUGE_PAGE_BYTES) {
             loadHugePage(segment, position);
           }
           // WILLNEED reads exactly this range. A page fault alone would also read its neighbours.
@@ -88,15 +92,27 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
     if (segment.base() + offset + HUGE_PAGE_BYTES > segment.end()) {
       return;
     }
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment page =
-          segment
-              .openReadChannel()
-              .map(FileChannel.MapMode.READ_ONLY, offset, HUGE_PAGE_BYTES, arena);
+    // The file is opened anew, because Linux stops reading ahead after 100 faults on one
+    // descriptor.
+    try (Arena arena = Arena.ofConfined();
+        FileChannel file = FileChannel.open(segment.path())) {
+      MemorySegment page = file.map(FileChannel.MapMode.READ_ONLY, offset, HUGE_PAGE_BYTES, arena);
       // Without RANDOM, the kernel would also read the next huge page.
       if (advise(page, MADV_HUGEPAGE) && advise(page, MADV_RANDOM)) {
         advise(page.asSlice(0, PAGE_BYTES), MADV_POPULATE_READ);
       }
+    } catch (NoSuchFileException expired) {
+      // Retention has just deleted the file. The caller loads the range through its own mapping.
+    }
+  }
+
+  /** Returns whether huge pages have the expected size. On ARM64, they can have 32 MB or more. */
+  private static boolean hasHugePages() {
+    try {
+      Path size = Path.of("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size");
+      return Files.readString(size).strip().equals(Long.toString(HUGE_PAGE_BYTES));
+    } catch (IOException unsupported) {
+      return false;
     }
   }
 

@@ -25,6 +25,10 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
       return;
     }
     if (!segment.frames().isRecycled()) {
+      // A replica's segments are not zero-filled, and the kernel does not read unwritten blocks.
+      if (kind == LogKind.SINGLE) {
+        clearLastPage(segment, position, position + frames.remaining());
+      }
       write(segment, frames, position);
       return;
     }

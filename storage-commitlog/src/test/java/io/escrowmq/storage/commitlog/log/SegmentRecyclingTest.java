@@ -361,6 +361,19 @@ class SegmentRecyclingTest {
     }
   }
 
+  /** The kernel reads a page that is not cached from the device before a partial write. */
+  @Test
+  void aNewSegmentsPageIsWrittenWholeWhenTheLogReachesIt() throws IOException {
+    int lastByte = SegmentHeader.BYTES + 4095;
+    segments.first().write(ByteBuffer.wrap(new byte[] {1}), lastByte);
+
+    long second = append(segments.first(), OLD_FIRST, "one");
+    var _ = append(segments.first(), second, "two");
+
+    assertThat(Files.readAllBytes(segments.first().path())[lastByte]).isZero();
+    assertThat(positions(new LogScanner(segments, OLD_FIRST))).containsExactly(OLD_FIRST, second);
+  }
+
   private LogSegment largeFirstSegment() throws IOException {
     useDisk(Disk.real(), "real");
     segments.add(segments.create(NEW_BASE, LARGE, 0, _ -> Pace.ALLOCATE));
