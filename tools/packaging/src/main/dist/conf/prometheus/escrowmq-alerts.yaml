@@ -423,7 +423,7 @@ groups:
           summary: "{{ $labels.instance }} cannot use its key file, or cannot decrypt the secrets of some users"
           runbook: docs/operating/alerts.md#escrowmqencryptionkeys
       - alert: EscrowMQSlowSends
-        expr: rate(escrowmq_broker_slow_sends_total[5m]) / ignoring (cause) group_left (rate(escrowmq_broker_acknowledge_seconds_count[5m]) > 1) > 0.05
+        expr: rate(escrowmq_broker_slow_sends_total[5m]) / ignoring (cause) group_left () (rate(escrowmq_broker_acknowledge_seconds_count[5m]) > 1) > 0.05
         for: 15m
         labels:
           severity: ticket
