@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.library.JvmSignalGuard;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.util.ArrayList;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ElectionTimeoutTunerTest {
+
+  static {
+    boolean _ = JvmSignalGuard.preserveHandler(); // ThreadSignalTest may run later in this JVM
+  }
 
   private static final int TIMEOUT_MS = 1_000;
   private static final PeerId SELF = new PeerId("127.0.0.1", 1);

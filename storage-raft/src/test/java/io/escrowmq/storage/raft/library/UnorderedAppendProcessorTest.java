@@ -17,6 +17,10 @@ import org.junit.jupiter.api.Test;
 
 final class UnorderedAppendProcessorTest {
 
+  static {
+    boolean _ = JvmSignalGuard.preserveHandler(); // ThreadSignalTest may run later in this JVM
+  }
+
   private static final AppendEntriesRequest REQUEST =
       AppendEntriesRequest.newBuilder()
           .setGroupId("shard-0")

@@ -18,6 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member never votes twice in an epoch, also after a restart. */
 final class VoteFileTest {
 
+  static {
+    boolean _ = JvmSignalGuard.preserveHandler(); // ThreadSignalTest may run later in this JVM
+  }
+
   private static final PeerId FIRST = PeerId.parsePeer("a.bank:9870");
   private static final PeerId SECOND = PeerId.parsePeer("b.bank:9870");
 
