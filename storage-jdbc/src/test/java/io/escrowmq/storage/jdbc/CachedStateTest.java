@@ -61,6 +61,24 @@ class CachedStateTest {
   }
 
   @Test
+  void aHoldThatWasAssumedNewMeetsThePrecondition() throws SQLException {
+    try (H2Store store = new H2Store(directory)) {
+      try (Storage storage = store.open()) {
+        write(storage, hold(1));
+      }
+      try (Storage storage = store.open()) {
+        write(storage, hold(2));
+        // Other batches give the group changes to commit.
+        for (int i = 3; i < 20; i++) {
+          var _ = storage.write(WriteBatch.of(hold(i)));
+        }
+        assertThat(write(storage, hold(1), new Mutation.RequireHeld(id(1))))
+            .containsExactly(Outcome.Result.ALREADY_HELD, Outcome.Result.APPLIED);
+      }
+    }
+  }
+
+  @Test
   void changesByOthersPrevail() throws SQLException {
     try (H2Store store = new H2Store(directory);
         Storage storage = store.open()) {

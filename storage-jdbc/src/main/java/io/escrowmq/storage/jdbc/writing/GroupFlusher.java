@@ -44,11 +44,19 @@ record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bu
   /**
    * Verifies that the decisions and rows which were assumed to be absent do not exist. Unlike a
    * query, a delete reports a row count on every database; if the count is not 0, the transaction
-   * is rolled back. The primary key of {@code mq_hold} verifies that new ids are not held.
+   * is rolled back. The primary key of {@code mq_hold} verifies that the ids of inserted holds are
+   * not held.
    */
   private void verifyAssumptions(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> ids = new ArrayList<>();
-    overlay.assumedNew.forEach(id -> ids.add(values(HoldIdCodec.uuid(id))));
+    List<@Nullable Object[]> notInserted = new ArrayList<>();
+    for (HoldId id : overlay.assumedNew) {
+      ids.add(values(HoldIdCodec.uuid(id)));
+      if (overlay.id(id).held == null) {
+        notInserted.add(ids.getLast());
+      }
+    }
+    pipeline.add(BulkStatement.DELETE_HOLD, notInserted, 0);
     pipeline.add(BulkStatement.DELETE_DECISION, ids, 0);
     List<@Nullable Object[]> rows = new ArrayList<>();
     overlay.assumedAbsent.forEach(row -> rows.add(values(row.table(), row.key().toArray())));

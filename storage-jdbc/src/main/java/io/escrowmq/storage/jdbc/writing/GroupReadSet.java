@@ -11,7 +11,10 @@ import java.util.Map;
 /** The hold ids and table rows on which the results of a group's batches depend. */
 final class GroupReadSet {
 
-  /** All ids, each with whether the group uses it for nothing but creating a hold. */
+  /**
+   * All ids, each with whether the group creates its hold, and afterwards at most requires that
+   * hold.
+   */
   final Map<HoldId, Boolean> ids = new LinkedHashMap<>();
 
   /** All rows, each with whether every precondition expects the row to be absent. */
@@ -27,7 +30,7 @@ final class GroupReadSet {
       case Mutation.Release release -> ids.put(release.id(), false);
       case Mutation.Discard discard -> ids.put(discard.id(), false);
       case Mutation.Reschedule reschedule -> ids.put(reschedule.id(), false);
-      case Mutation.RequireHeld requireHeld -> ids.put(requireHeld.id(), false);
+      case Mutation.RequireHeld requireHeld -> ids.putIfAbsent(requireHeld.id(), false);
       case Mutation.Restore.Held held -> ids.put(held.entry().id(), false);
       case Mutation.Restore.Decided decided -> ids.put(decided.id(), false);
       case Mutation.Require require ->

@@ -55,10 +55,19 @@ class WriterStateCacheTest {
   }
 
   @Test
-  void anIdIsAssumedNewOnlyIfItsInsertVerifiesThat() {
+  void anIdIsAssumedNewOnlyIfTheGroupCreatesItsHold() {
     commit(filled(hold(0)), hold(0));
 
-    assertThat(filled(hold(0), hold(1), hold(2), release(2), release(3), hold(3)).assumedNew)
+    assertThat(
+            filled(
+                    hold(0),
+                    hold(1),
+                    new Mutation.RequireHeld(id(1)),
+                    hold(2),
+                    release(2),
+                    release(3),
+                    hold(3))
+                .assumedNew)
         .containsExactly(id(1));
   }
 
