@@ -47,13 +47,11 @@ public final class GroupCommitWriter implements Runnable {
   /** The last logged reason for a rejected batch. */
   private String lastRejection = "";
 
-  /**
-   * The number of the latest group commit at the last heartbeat check. {@link #newestSinceNs} is
-   * when the writer first saw that number.
-   */
-  private long newestGroup;
+  /** The latest group commit at the last heartbeat check. */
+  private ObservedGroup newest = new ObservedGroup(0, 0);
 
-  private long newestSinceNs;
+  /** The number of a group, and when the writer first saw that number. */
+  private record ObservedGroup(long number, long sinceNs) {}
 
   public GroupCommitWriter(
       StoreOwnershipGuard ownership,
@@ -126,10 +124,9 @@ public final class GroupCommitWriter implements Runnable {
       return;
     }
     long nowNs = time.nanos();
-    if (open.counters().lastGroup != newestGroup) {
-      newestGroup = open.counters().lastGroup;
-      newestSinceNs = nowNs;
-    } else if (nowNs - newestSinceNs >= TimeUnit.MILLISECONDS.toNanos(IDLE_MS)) {
+    if (open.counters().lastGroup != newest.number()) {
+      newest = new ObservedGroup(open.counters().lastGroup, nowNs);
+    } else if (nowNs - newest.sinceNs() >= TimeUnit.MILLISECONDS.toNanos(IDLE_MS)) {
       ping();
     }
   }
