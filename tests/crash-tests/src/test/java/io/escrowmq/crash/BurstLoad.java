@@ -21,6 +21,9 @@ final class BurstLoad implements Load {
 
   private static final int BURST = 40;
 
+  /** Every tenth burst is large enough for the direct writes of replicas. */
+  private static final String LARGE_PADDING = "0123456789".repeat(1_000);
+
   private final Ledger ledger;
   private final long pauseMs;
   private final EscrowClient client;
@@ -51,11 +54,12 @@ final class BurstLoad implements Load {
   }
 
   private void send(long burst) {
+    String padding = burst % 10 == 9 ? LARGE_PADDING : "";
     List<CompletableFuture<Sent>> results = new ArrayList<>();
     for (int i = 0; i < BURST; i++) {
       String key = key(burst, i);
       ledger.attempted.put(key, true);
-      results.add(client.sendAsync(Outgoing.to(MixedLoad.PLAIN, "body of " + key).key(key)));
+      results.add(client.sendAsync(Outgoing.to(MixedLoad.PLAIN, "body of " + key + padding).key(key)));
     }
     for (int i = 0; i < BURST; i++) {
       try {
