@@ -62,9 +62,7 @@ public final class ArchiveBenchmark {
     static Target start(Path data, List<String> settings) {
       ServerProcess server =
           BenchmarkSetup.server(data, ServerFlags.brokerWithWholeHeap(), settings);
-      return new Target(
-          server,
-          EscrowClient.at(server.nameServer()).timeout(TIMEOUT).maxInFlight(65_536).start());
+      return new Target(server, EscrowClient.at(server.nameServer()).timeout(TIMEOUT).start());
     }
 
     long archived(String topic, String field) {

@@ -41,7 +41,6 @@ final class RemotingBroker implements MeasuredBroker {
 
   private static final String TEMPLATE_TOPIC = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final int MAX_IN_FLIGHT_MESSAGES = 65_536;
   private static final int READ_BATCH_SIZE = 1_024;
   private static final int READ_THREADS = 2;
   private static final int ADMIN_THREADS = 16;
@@ -77,11 +76,7 @@ final class RemotingBroker implements MeasuredBroker {
     this.admin =
         OfficialProducers.started(new DefaultMQProducer("bench-admin"), servers.nameServer());
     this.brokerAddress = awaitRoute(TEMPLATE_TOPIC);
-    this.producer =
-        EscrowClient.at(servers.nameServer())
-            .timeout(TIMEOUT)
-            .maxInFlight(MAX_IN_FLIGHT_MESSAGES)
-            .start();
+    this.producer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
     this.consumer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
   }
 

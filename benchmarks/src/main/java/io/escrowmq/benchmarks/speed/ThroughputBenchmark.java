@@ -14,7 +14,7 @@ import org.springframework.util.unit.DataSize;
 record ThroughputBenchmark(SpeedRun run) {
 
   private static final String GROUP_BYTES_SETTING = "storage.commitlog.group-bytes=";
-  private static final String DEFAULT_GROUP_BYTES = "1MB";
+  private static final String DEFAULT_GROUP_BYTES = "8MB";
   private static final int SMALL_BODY_BYTES = 100;
 
   void sendAndRead() throws Exception {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,8 @@ public final class EscrowClient implements AutoCloseable {
             new ConcurrentHashMap<>(),
             new ReplyCorrelator());
     this.messageDispatcher =
-        new MessageDispatcher(clientContext, settings.maxInFlight, settings.compressBatches);
+        new MessageDispatcher(
+            clientContext, settings.inFlightLimit.get(), settings.compressBatches);
     messageDispatcher.start();
     topicRouteCache.start();
     this.transactions =
@@ -315,7 +317,6 @@ public final class EscrowClient implements AutoCloseable {
   /** Builds an {@link EscrowClient}. Not thread-safe. */
   public static final class Builder {
 
-    private static final int DEFAULT_MAX_IN_FLIGHT = 8_192;
     private static final int MAX_IN_FLIGHT_LIMIT = 262_144;
 
     private final List<ServerEndpoint> servers;
@@ -325,7 +326,7 @@ public final class EscrowClient implements AutoCloseable {
     private @Nullable CheckBack checkBack;
     private Duration timeout = Duration.ofSeconds(15);
     private ClientEvents events = ClientTransport.NO_EVENTS;
-    private int maxInFlight = DEFAULT_MAX_IN_FLIGHT;
+    private Supplier<InFlightLimit> inFlightLimit = InFlightLimit::adaptive;
     private boolean compressBatches;
     private ClientClock clock = ClientClock.SYSTEM;
 
@@ -390,9 +391,9 @@ public final class EscrowClient implements AutoCloseable {
     }
 
     /**
-     * Sets how many messages may be sent but not yet acknowledged. The default of 8,192 allows
-     * about one million messages per second if a broker takes 8 ms to respond. The messages in
-     * flight are also limited to 32 MiB in total.
+     * Sets how many messages may be sent but not yet acknowledged. By default the limit is 8,192,
+     * and grows up to 65,536 while the brokers acknowledge that many in half a second. The messages
+     * in flight are also limited to 32 MiB in total.
      *
      * @param messages 1 to 262,144
      */
@@ -404,7 +405,7 @@ public final class EscrowClient implements AutoCloseable {
                 + ", not "
                 + messages);
       }
-      maxInFlight = messages;
+      inFlightLimit = () -> InFlightLimit.fixed(messages);
       return this;
     }
 

@@ -32,20 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageDispatcher {
 
-  private static final int MAX_IN_FLIGHT_BYTES = 32 << 20;
-  private static final long SWEEP_INTERVAL_MS = 100;
+  private static final long SWEEP_INTERVAL_MS = InFlightLimit.INTERVAL_MS;
 
   private final ClientContext clientContext;
   private final ClientTransport transport;
-  private final int maxInFlight;
-
-  /**
-   * The number of bytes that one permit of {@code capacity} stands for. A message takes at least
-   * one permit, so the semaphore limits both the number and the total size of the messages in
-   * flight.
-   */
-  private final int unitBytes;
-
+  private final InFlightLimit limit;
   private final boolean compress;
   private final Semaphore capacity;
   private final AtomicInteger roundRobin;
@@ -59,13 +50,12 @@ final class MessageDispatcher {
   /** Identifies the messages that are ordered relative to each other. */
   private record OrderingScope(String topic, String orderingKey) {}
 
-  MessageDispatcher(ClientContext clientContext, int maxInFlight, boolean compress) {
+  MessageDispatcher(ClientContext clientContext, InFlightLimit limit, boolean compress) {
     this.clientContext = clientContext;
     this.transport = clientContext.transport();
-    this.maxInFlight = maxInFlight;
-    this.unitBytes = MAX_IN_FLIGHT_BYTES / maxInFlight;
+    this.limit = limit;
     this.compress = compress;
-    this.capacity = new Semaphore(maxInFlight);
+    this.capacity = new Semaphore(limit.slots());
     this.roundRobin = new AtomicInteger(transport.clock().random().nextInt());
     this.callbacks =
         new CallbackPool(
@@ -78,6 +68,7 @@ final class MessageDispatcher {
   }
 
   private void sweep() {
+    limit.adapt();
     long nowNanos = transport.clock().nanos();
     accumulators.forEach((topic, accumulator) -> {
       if (accumulator.sweep(nowNanos)) {
@@ -93,7 +84,7 @@ final class MessageDispatcher {
    */
   CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
 
-    PendingSend send = new PendingSend(message, false, transport);
+    PendingSend send = newSend(message, false);
     send.setDeadline(deadlineNanos);
     if (awaitCapacity(send, deadlineNanos)) {
       enqueue(send, null, Thread.currentThread());
@@ -109,7 +100,7 @@ final class MessageDispatcher {
     List<CompletableFuture<Sent>> all = new ArrayList<>(messages.size());
     Map<OrderingScope, PendingSend> latest = new HashMap<>();
     for (Outgoing message : messages) {
-      PendingSend send = new PendingSend(message, false, transport);
+      PendingSend send = newSend(message, false);
       String key = message.orderingKey();
       PendingSend previous =
           key == null ? null : latest.put(new OrderingScope(message.topic(), key), send);
@@ -123,8 +114,8 @@ final class MessageDispatcher {
 
   /** Starts a send, or fails with {@code BUSY} if there is no capacity. Does not block. */
   CompletableFuture<Sent> sendAsync(Outgoing message) {
-    PendingSend send = new PendingSend(message, true, transport);
-    if (callbacks.backlog() < maxInFlight && capacity.tryAcquire(unitsOf(message))) {
+    PendingSend send = newSend(message, true);
+    if (callbacks.backlog() < limit.messages() && capacity.tryAcquire(send.slots())) {
       enqueue(send, null, null);
     } else {
       rejectAsBusy(send);
@@ -134,7 +125,7 @@ final class MessageDispatcher {
 
   /** Like {@link #sendAsync}, but waits for capacity. */
   CompletableFuture<Sent> sendPaced(Outgoing message) {
-    PendingSend send = new PendingSend(message, true, transport);
+    PendingSend send = newSend(message, true);
     if (acquirePaced(send)) {
       enqueue(send, null, null);
     }
@@ -149,7 +140,7 @@ final class MessageDispatcher {
   private boolean acquirePaced(PendingSend send) {
     if (!Thread.currentThread().isInterrupted()
         && !waitsForCallbacks(send)
-        && capacity.tryAcquire(unitsOf(send.message()))) {
+        && capacity.tryAcquire(send.slots())) {
       return true;
     }
     long deadline = transport.deadline();
@@ -169,14 +160,14 @@ final class MessageDispatcher {
   }
 
   private boolean waitsForCallbacks(PendingSend send) {
-    return send.isAsync() && callbacks.backlog() >= maxInFlight;
+    return send.isAsync() && callbacks.backlog() >= limit.messages();
   }
 
   /** Acquires the capacity for a send, or fails the send and returns false. */
   private boolean awaitCapacity(PendingSend send, long deadlineNanos) {
     try {
       long leftNanos = deadlineNanos - transport.clock().nanos();
-      if (capacity.tryAcquire(unitsOf(send.message()), leftNanos, TimeUnit.NANOSECONDS)) {
+      if (capacity.tryAcquire(send.slots(), leftNanos, TimeUnit.NANOSECONDS)) {
         return true;
       }
       rejectAsBusy(send);
@@ -187,16 +178,15 @@ final class MessageDispatcher {
     return false;
   }
 
-  private int unitsOf(Outgoing message) {
-    int bytes = message.sizeBytes();
-    return bytes < unitBytes ? 1 : Math.min(maxInFlight, 1 + bytes / unitBytes);
+  private PendingSend newSend(Outgoing message, boolean async) {
+    return new PendingSend(message, async, limit.slotsFor(message.sizeBytes()), transport);
   }
 
   private void rejectAsBusy(PendingSend send) {
     reject(
         send,
         ClientException.Kind.BUSY,
-        maxInFlight
+        limit.messages()
             + " messages or 32 MiB are already in flight on this client. Wait for some sends"
             + " to complete");
   }
@@ -254,16 +244,16 @@ final class MessageDispatcher {
    */
   private void finish(List<PendingSend> sends, ObjIntConsumer<CompletableFuture<Sent>> completion) {
     List<CompletableFuture<Sent>> futures = new ArrayList<>(sends.size());
-    int units = 0;
+    int slots = 0;
     int async = 0;
     for (PendingSend send : sends) {
       futures.add(send.outcome());
-      units += unitsOf(send.message());
+      slots += send.slots();
       async += send.isAsync() ? 1 : 0;
     }
     finishing.readLock().lock();
     try {
-      capacity.release(units);
+      capacity.release(slots);
       if (async == sends.size()) {
         callbacks.execute(async, i -> completion.accept(futures.get(i), i));
         return;
@@ -332,8 +322,8 @@ final class MessageDispatcher {
    */
   void drain(long deadlineNanos) throws InterruptedException {
     if (capacity.tryAcquire(
-        maxInFlight, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
-      capacity.release(maxInFlight);
+        limit.slots(), deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
+      capacity.release(limit.slots());
     }
     if (finishing.writeLock().tryLock(1, TimeUnit.SECONDS)) {
       finishing.writeLock().unlock();
@@ -482,6 +472,7 @@ final class MessageDispatcher {
           transport.emit(events -> events.sent(first.topic(), nowNanos - send.sinceNanos()));
         }
       }
+      limit.acknowledged(sends.size());
       finish(sends, (future, index) -> future.complete(results.apply(index)));
       dispatchReady(accumulator, null);
     }

@@ -11,6 +11,7 @@ final class PendingSend extends QueuedSend {
   private final Outgoing message;
   private final CompletableFuture<Sent> outcome = new CompletableFuture<>();
   private final boolean async;
+  private final int slots;
   private final long sinceNanos;
   private @Nullable ServerChannel brokerInDoubt;
 
@@ -19,7 +20,7 @@ final class PendingSend extends QueuedSend {
    *
    * @param async whether the application gets the future before it is complete
    */
-  PendingSend(Outgoing message, boolean async, ClientTransport transport) {
+  PendingSend(Outgoing message, boolean async, int slots, ClientTransport transport) {
     super(
         message.body(),
         message.batchProperties(),
@@ -27,6 +28,7 @@ final class PendingSend extends QueuedSend {
         transport.clock().nowMs());
     this.message = message;
     this.async = async;
+    this.slots = slots;
     this.sinceNanos = transport.hasEvents() ? transport.clock().nanos() : 0;
   }
 
@@ -41,6 +43,11 @@ final class PendingSend extends QueuedSend {
   /** Whether the future must be completed on a thread that the application may block. */
   boolean isAsync() {
     return async;
+  }
+
+  /** Returns the share of the {@link InFlightLimit} that the send takes until it ends. */
+  int slots() {
+    return slots;
   }
 
   /** Returns when the send was created, or 0 if the application does not listen to events. */

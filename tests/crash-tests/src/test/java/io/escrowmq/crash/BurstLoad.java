@@ -59,7 +59,8 @@ final class BurstLoad implements Load {
     for (int i = 0; i < BURST; i++) {
       String key = key(burst, i);
       ledger.attempted.put(key, true);
-      results.add(client.sendAsync(Outgoing.to(MixedLoad.PLAIN, "body of " + key + padding).key(key)));
+      results.add(
+          client.sendAsync(Outgoing.to(MixedLoad.PLAIN, "body of " + key + padding).key(key)));
     }
     for (int i = 0; i < BURST; i++) {
       try {
