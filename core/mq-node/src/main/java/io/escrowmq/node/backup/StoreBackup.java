@@ -47,6 +47,7 @@ final class StoreBackup {
   private final Path folder;
   private final StorageContext context;
   private final BackupProgress progress;
+  private long totalMessages;
 
   /** The running store to back up: its engine's id, its directory, and its snapshots. */
   record BackupSource(String engine, Path directory, Snapshots snapshots) {}
@@ -154,8 +155,12 @@ final class StoreBackup {
     }
   }
 
+  /** The steps after the messages repeat the last report, because only a report can abort the backup. */
   private void copied(CopyStep step, long done, long total) {
-    progress.progress(BackupStep.MESSAGES, step == CopyStep.MESSAGES ? done : total, total);
+    if (step == CopyStep.MESSAGES) {
+      totalMessages = total;
+    }
+    progress.progress(BackupStep.MESSAGES, step == CopyStep.MESSAGES ? done : totalMessages, totalMessages);
   }
 
   private List<BackupFile> transferFiles(Path stage, Set<Path> finished) throws IOException {
