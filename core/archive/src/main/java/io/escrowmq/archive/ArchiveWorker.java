@@ -159,7 +159,7 @@ final class ArchiveWorker {
     long objectBytes = context.options().objectBytes();
     long dueBytes = due.stream().mapToLong(uploader::estimatedBytes).sum();
     try (UploadPipeline pipeline =
-            new UploadPipeline(uploader, context.catalog(), rejected, objectBytes);
+            new UploadPipeline(uploader, context.catalog(), rejected, context.options());
         ObjectCompressor compressor =
             new ObjectCompressor(
                 context::localLog, context.monitor().compressionPriority, objectBytes, dueBytes)) {

@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class UploadPipeline implements AutoCloseable {
   static final int MAX_CONCURRENT_UPLOADS = 8;
 
-  /** The limit for the objects in flight, including the one that is being compressed. */
-  private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 6);
+  /** Allowed with any heap and network, so that a compression overlaps a transfer. */
+  private static final int MIN_CONCURRENT_UPLOADS = 2;
 
   private final ArchiveUploader uploader;
   private final ArchiveCatalog catalog;
   private final RejectedUploads rejected;
   private final long objectBytes;
+  private final UploadMemoryBudget memory;
   private final Deque<Upload> inFlight = new ArrayDeque<>();
   private final Map<String, Upload> lastByTopic = new HashMap<>();
   private final Set<String> stoppedTopics = ConcurrentHashMap.newKeySet();
@@ -60,11 +61,13 @@ final class UploadPipeline implements AutoCloseable {
       ArchiveUploader uploader,
       ArchiveCatalog catalog,
       RejectedUploads rejected,
-      long objectBytes) {
+      ArchiveOptions options) {
     this.uploader = uploader;
     this.catalog = catalog;
     this.rejected = rejected;
-    this.objectBytes = objectBytes;
+    this.objectBytes = options.objectBytes();
+    this.memory = options.uploadMemory();
+    memory.onRoundStarted();
   }
 
   /** Waits until another object of the topic fits. Returns whether the topic may continue. */
@@ -77,8 +80,8 @@ final class UploadPipeline implements AutoCloseable {
 
   private boolean fitsAnotherObject(String topic) {
     long usedBytes = inFlight.stream().mapToLong(it -> Math.min(it.sizeBytes(), objectBytes)).sum();
-    return usedBytes <= objectBytes
-        || (uploader.isFast(topic) && usedBytes + objectBytes <= MAX_BYTES);
+    return inFlight.size() < MIN_CONCURRENT_UPLOADS
+        || (uploader.isFast(topic) && usedBytes + objectBytes <= memory.bytesPerRound());
   }
 
   private boolean mayContinue(String topic) {
@@ -156,6 +159,7 @@ final class UploadPipeline implements AutoCloseable {
   @Override
   public void close() {
     allEnded.join();
+    memory.onRoundEnded();
     stoppedTopics.forEach(uploader::slowDown);
     if (failure != null) {
       throw failure instanceof RuntimeException e ? e : new CompletionException(failure);

@@ -49,6 +49,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   ObjectLock.Mode lock = ObjectLock.Mode.OFF;
   Runnable duringKeptFrom = () -> {};
   long objectBytes = OBJECT_BYTES;
+  UploadMemoryBudget uploadMemory = UploadMemoryBudget.ofHeap();
   long localBytes = Long.MAX_VALUE;
   InMemoryStorage engine = InMemoryStorage.open(settings(), context());
   ArchivedStorage storage;
@@ -60,11 +61,15 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   }
 
   static ArchiveOptions options(Bucket bucket, ObjectLock.Mode lock, String... topics) {
-    return options(bucket, lock, OBJECT_BYTES, topics);
+    return options(bucket, lock, OBJECT_BYTES, UploadMemoryBudget.ofHeap(), topics);
   }
 
   private static ArchiveOptions options(
-      Bucket bucket, ObjectLock.Mode lock, long objectBytes, String... topics) {
+      Bucket bucket,
+      ObjectLock.Mode lock,
+      long objectBytes,
+      UploadMemoryBudget uploadMemory,
+      String... topics) {
     return new ArchiveOptions(
         "test:",
         () -> bucket,
@@ -75,7 +80,8 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
         objectBytes,
         16 << 20,
         0,
-        false);
+        false,
+        uploadMemory);
   }
 
   private StorageSettings settings() {
@@ -91,7 +97,11 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
     engine = engine.reopen(settings(), context());
     storage =
         ArchivedStorage.open(
-            engine, options(client, lock, objectBytes, topics), "broker-a", time, random::nextLong);
+            engine,
+            options(client, lock, objectBytes, uploadMemory, topics),
+            "broker-a",
+            time,
+            random::nextLong);
     var _ = storage.maintenance().readBy(this);
   }
 

@@ -12,9 +12,11 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +44,7 @@ final class UploadPipelineTest {
 
   private static List<Message> createBacklog(ArchiveFixture archive) {
     archive.objectBytes = 16 << 10;
+    archive.uploadMemory = new UploadMemoryBudget(30 << 10);
     archive.restart("*");
     append(archive, 1);
     archive.pass(Duration.ZERO);
@@ -160,14 +163,61 @@ final class UploadPipelineTest {
         _ -> {
           // Once the next object is sealed, only the pipeline's rule keeps its transfer from
           // starting.
-          var monitor = ((ArchivedMaintenance) archive.storage.maintenance()).context().monitor();
-          awaitUntil(() -> monitor.uploadsInFlight.size() > 1);
+          awaitUntil(() -> objectsInFlight() > 1);
           FaultyBucket.OUTAGE.run();
         };
     append(archive, 4);
     archive.pass(Duration.ZERO);
 
     assertThat(started).hasValue(1);
+  }
+
+  @Test
+  void theBrokersOfAServerShareTheMemory() {
+    archive.uploadMemory.onRoundStarted();
+    assertThat(capacityOfNextRound()).isEqualTo(2);
+
+    archive.uploadMemory.onRoundEnded();
+    append(archive, OBJECTS);
+    assertThat(capacityOfNextRound()).isEqualTo(MAX_CONCURRENT_UPLOADS);
+  }
+
+  @Test
+  void topicsWithoutAFastTransferUploadTwoObjectsAtATime() {
+    archive.pass(Duration.ZERO);
+    for (int i = 0; i < OBJECTS; i++) {
+      archive.append(new QueueId("quiet-" + i, 0), 1);
+    }
+
+    assertThat(capacityOfNextRound()).isEqualTo(2);
+  }
+
+  /** Stalls all transfers until the round waits for capacity, and counts the objects in flight. */
+  private int capacityOfNextRound() {
+    Thread round = Thread.currentThread();
+    AtomicInteger capacity = new AtomicInteger();
+    bucket.duringPut =
+        _ -> {
+          awaitUntil(() -> capacity.get() > 0 || waitsForCapacity(round));
+          capacity.compareAndSet(0, objectsInFlight());
+        };
+    archive.pass(ArchiveFixture.MAX_WAIT);
+    return capacity.get();
+  }
+
+  private static boolean waitsForCapacity(Thread round) {
+    return Arrays.stream(round.getStackTrace())
+        .map(StackTraceElement::getMethodName)
+        .toList()
+        .containsAll(List.of("awaitCapacity", "join"));
+  }
+
+  private int objectsInFlight() {
+    return ((ArchivedMaintenance) archive.storage.maintenance())
+        .context()
+        .monitor()
+        .uploadsInFlight
+        .size();
   }
 
   /** Stalls the transfer of object 1 until all others have started, and then runs the action. */

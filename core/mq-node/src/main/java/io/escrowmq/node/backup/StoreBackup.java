@@ -155,12 +155,16 @@ final class StoreBackup {
     }
   }
 
-  /** The steps after the messages repeat the last report, because only a report can abort the backup. */
+  /**
+   * The steps after the messages repeat the last report, because only a report can abort the
+   * backup.
+   */
   private void copied(CopyStep step, long done, long total) {
     if (step == CopyStep.MESSAGES) {
       totalMessages = total;
     }
-    progress.progress(BackupStep.MESSAGES, step == CopyStep.MESSAGES ? done : totalMessages, totalMessages);
+    progress.progress(
+        BackupStep.MESSAGES, step == CopyStep.MESSAGES ? done : totalMessages, totalMessages);
   }
 
   private List<BackupFile> transferFiles(Path stage, Set<Path> finished) throws IOException {
