@@ -141,7 +141,7 @@
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.raft.first-segment-bytes: 16MB
-# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device. Large writes to the Raft log and to a follower's log bypass the page cache with either value.
+# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device. If it is not set, large writes to the Raft log and to a follower's log bypass the page cache; an explicit false prevents that.
 #escrowmq.storage.raft.direct-io: false
 # With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
 #escrowmq.storage.raft.direct-io-cache-bytes: 64MB

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
+import io.escrowmq.storage.commitlog.log.DirectIoMode;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.SegmentOptions;
 import java.util.List;
@@ -166,6 +167,14 @@ record CommitLogOptions(
     return read;
   }
 
+  /**
+   * Returns the length of log that a group can span. The last write of a group can be as large as
+   * the limit, and the previous process may have had a larger default.
+   */
+  long groupSpanBytes() {
+    return 2 * Math.max(groupBytes, MAX_DEFAULT_GROUP_BYTES);
+  }
+
   private static ColdReadLoader.Limits coldReads(OptionReader reader) {
     long rate = reader.number(COLD_READ_RATE, 0, Long.MAX_VALUE);
     if (rate > 0 && rate < MIB) {
@@ -183,7 +192,7 @@ record CommitLogOptions(
 
   private static SegmentOptions segmentFiles(
       OptionReader reader, long segmentBytes, RetentionPolicy retention) {
-    boolean directIo = reader.flag(DIRECT_IO);
+    DirectIoMode directIo = directIo(reader);
     long defaultSpareBytes =
         Math.min(DEFAULT_SPARE_BYTES, Math.max(segmentBytes, retention.maxBytes() / SPARE_DIVISOR));
     return new SegmentOptions(
@@ -191,6 +200,15 @@ record CommitLogOptions(
         reader.number(SPARE.key(), defaultSpareBytes, 0, Long.MAX_VALUE),
         directIo,
         pages(reader.number(DIRECT_IO_CACHE, MIB, 1024 * MIB)));
+  }
+
+  private static DirectIoMode directIo(OptionReader reader) {
+    if (reader.flag(DIRECT_IO)) {
+      return DirectIoMode.ALL_WRITES;
+    }
+    return reader.text(DIRECT_IO.key(), "").isEmpty()
+        ? DirectIoMode.LARGE_REPLICA_WRITES
+        : DirectIoMode.OFF;
   }
 
   private static long pages(long bytes) {

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.storage.commitlog.log.DirectIoMode;
 import java.nio.file.Files;
 import java.util.List;
 
@@ -14,11 +15,11 @@ public final class CommitLogStorageProvider implements StorageProvider {
   public static final String ID = "commitlog";
 
   /**
-   * Returns whether the settings turn on direct I/O, which bypasses the page cache.
+   * Returns the writes that bypass the page cache with these settings.
    *
    * @throws IllegalArgumentException if an option is unknown or invalid
    */
-  public static boolean usesDirectIo(StorageSettings settings) {
+  public static DirectIoMode directIoMode(StorageSettings settings) {
     return CommitLogOptions.of(settings.options(), settings.retention()).segmentFiles().directIo();
   }
 

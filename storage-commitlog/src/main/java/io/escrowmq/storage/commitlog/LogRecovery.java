@@ -22,13 +22,20 @@ final class LogRecovery {
   private final LogSegments segments;
   private final LogViews views;
   private final long durableMark;
+  private final long groupSpanBytes;
   private final FrameReplayer frameReplayer;
   private long appliedTo;
 
-  LogRecovery(LogSegments segments, LogViews views, MutationRules rules, long durableMark) {
+  LogRecovery(
+      LogSegments segments,
+      LogViews views,
+      MutationRules rules,
+      long durableMark,
+      long groupSpanBytes) {
     this.segments = segments;
     this.views = views;
     this.durableMark = durableMark;
+    this.groupSpanBytes = groupSpanBytes;
     this.frameReplayer = new FrameReplayer(views, rules, views.lastCheckpoint().storeTimeMs());
   }
 
@@ -62,8 +69,10 @@ final class LogRecovery {
       throw scanner.damage();
     }
     // Look for a torn tail even if no frame was replayed: a power cut may have lost the first frame
-    // after the checkpoint and kept the second.
-    if (end != checkpoint.position() || durableMark != end || scanner.isFollowedByData()) {
+    // after the checkpoint and kept any later frame of its group.
+    if (end != checkpoint.position()
+        || durableMark != end
+        || scanner.isFollowedByData(groupSpanBytes)) {
       truncateAndSync(scanner, durable);
     }
     if (frameReplayer.frames() > 0) {

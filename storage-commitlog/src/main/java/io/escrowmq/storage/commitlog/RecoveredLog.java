@@ -68,7 +68,8 @@ record RecoveredLog(
     disk.forceDirectory(directory);
     RecoveredViews recovered =
         RecoveredViews.open(
-            new RecoveredViews.RecoveryInputs(directory, segments, pressure, mark.read()));
+            new RecoveredViews.RecoveryInputs(
+                directory, segments, pressure, mark.read(), options.groupSpanBytes()));
     return new RecoveredLog(
         options,
         segments,

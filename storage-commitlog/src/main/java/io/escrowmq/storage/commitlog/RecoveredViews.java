@@ -30,7 +30,11 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
 
   /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */
   record RecoveryInputs(
-      Path directory, LogSegments segments, DiskPressure pressure, long durableMark) {}
+      Path directory,
+      LogSegments segments,
+      DiskPressure pressure,
+      long durableMark,
+      long groupSpanBytes) {}
 
   /**
    * Opens the views. After a full disk, the views can contain changes from beyond their
@@ -84,7 +88,13 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     try {
       views.store().setUsableBytes(recoveryInputs.pressure().use().usableBytes());
       MutationRules rules = new MutationRules(views);
-      LogRecovery recovery = new LogRecovery(segments, views, rules, recoveryInputs.durableMark());
+      LogRecovery recovery =
+          new LogRecovery(
+              segments,
+              views,
+              rules,
+              recoveryInputs.durableMark(),
+              recoveryInputs.groupSpanBytes());
       RecoveredViews recovered = new RecoveredViews(views, rules, recovered(recovery));
       done = true;
       return recovered;

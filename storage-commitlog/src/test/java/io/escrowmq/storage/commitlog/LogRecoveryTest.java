@@ -30,8 +30,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the recovery of stores whose files were damaged or changed after they were closed. */
 class LogRecoveryTest {
@@ -114,19 +118,25 @@ class LogRecoveryTest {
     assertThat(IntStream.range(0, 5).filter(found)).containsExactly(0, 1, 3, 4);
   }
 
-  /** The power cut comes right after a checkpoint, and keeps only the second of two frames. */
-  @Test
-  void aFrameBehindALostOneNeverComesBack() throws IOException {
+  /** The power cut comes right after a checkpoint, and keeps only a later frame of a group. */
+  @ParameterizedTest
+  @ValueSource(ints = {1024, 7 << 20})
+  void aFrameBehindALostOneNeverComesBack(int lostBytes) throws IOException {
+    int segmentBytes = 8 << 20;
+    fixture.settings(settings -> {
+      Map<String, String> options = new HashMap<>(settings.options());
+      options.put("segment-bytes", Integer.toString(segmentBytes));
+      return settings.withOptions(options);
+    });
     fixture.open();
     append("saved");
     long lost = figure("applied-position");
     fixture.close();
     Path segment = fixture.directory().resolve("log/00000000000000000000.seg");
     long storeId = ByteBuffer.wrap(Files.readAllBytes(segment)).getLong(16);
-    int kept = (int) lost + 1024;
+    int kept = (int) lost + lostBytes;
     ByteBuffer frame = ByteBuffer.allocate(FrameLayout.ALIGNMENT);
-    new FrameSealer(frame.duplicate(), storeId)
-        .pad(0, (int) CommitLogEngine.SEGMENT_BYTES - kept, kept, 5);
+    new FrameSealer(frame.duplicate(), storeId).pad(0, segmentBytes - kept, kept, 5);
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       file.write(frame, kept);
     }

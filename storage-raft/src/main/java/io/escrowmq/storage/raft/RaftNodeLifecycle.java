@@ -26,7 +26,7 @@ final class RaftNodeLifecycle {
 
   private static final Logger log = LoggerFactory.getLogger(RaftNodeLifecycle.class);
 
-  /** The maximum number of in-flight messages to a slow follower, each of up to a megabyte. */
+  /** The maximum number of in-flight messages to a slow follower, each of about 2 MB at most. */
   private static final int MAX_INFLIGHT = 16;
 
   /** Installing a snapshot includes catching up with the log, so the timeout must cover that. */
@@ -34,7 +34,7 @@ final class RaftNodeLifecycle {
 
   /**
    * The maximum lag, in entries, at which a new member gets its vote. It is small because an entry
-   * can be up to a megabyte.
+   * can be up to 2 MB.
    */
   private static final int CATCH_UP_MARGIN = 16;
 
@@ -53,9 +53,11 @@ final class RaftNodeLifecycle {
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
     Disk logDisk =
-        CommitLogStorageProvider.usesDirectIo(settings.store())
-            ? DirectIoDisk.forAllWrites()
-            : DirectIoDisk.forLargeWrites();
+        switch (CommitLogStorageProvider.directIoMode(settings.store())) {
+          case OFF -> Disk.real();
+          case LARGE_REPLICA_WRITES -> DirectIoDisk.forLargeWrites();
+          case ALL_WRITES -> DirectIoDisk.forAllWrites();
+        };
     options.setServiceFactory(new MemberServiceFactory(logDisk, syncs));
     RaftOptions raft = options.getRaftOptions();
     raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);

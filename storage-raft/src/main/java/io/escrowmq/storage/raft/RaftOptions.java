@@ -121,7 +121,7 @@ record RaftOptions(
     String difference =
         switch (option.key()) {
           case "direct-io" ->
-              " Large writes to the Raft log and to a follower's log bypass the page cache with either value.";
+              " If it is not set, large writes to the Raft log and to a follower's log bypass the page cache; an explicit false prevents that.";
           case "group-bytes" -> " A replicated group has at most 2 MB.";
           default -> "";
         };

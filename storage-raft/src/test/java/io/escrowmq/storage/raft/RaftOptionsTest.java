@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.InvalidOptions;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
+import io.escrowmq.storage.commitlog.log.DirectIoMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -58,15 +59,18 @@ final class RaftOptionsTest {
 
   @Test
   void theRaftLogUsesDirectIoIfTheCommitLogDoes() {
-    assertThat(usesDirectIo(Map.of("members", HERE))).isFalse();
-    assertThat(usesDirectIo(Map.of("members", HERE, "direct-io", " true "))).isTrue();
-    assertThatThrownBy(() -> usesDirectIo(Map.of("direct-io", "yes")))
+    assertThat(directIoMode(Map.of("members", HERE))).isEqualTo(DirectIoMode.LARGE_REPLICA_WRITES);
+    assertThat(directIoMode(Map.of("members", HERE, "direct-io", "false")))
+        .isEqualTo(DirectIoMode.OFF);
+    assertThat(directIoMode(Map.of("members", HERE, "direct-io", " true ")))
+        .isEqualTo(DirectIoMode.ALL_WRITES);
+    assertThatThrownBy(() -> directIoMode(Map.of("direct-io", "yes")))
         .hasMessageContaining("direct-io must be true or false, got yes");
   }
 
-  private boolean usesDirectIo(Map<String, String> options) {
+  private DirectIoMode directIoMode(Map<String, String> options) {
     StorageSettings settings = StorageSettings.defaults(folder).withOptions(options);
-    return CommitLogStorageProvider.usesDirectIo(RaftShardFiles.store(settings, 0));
+    return CommitLogStorageProvider.directIoMode(RaftShardFiles.store(settings, 0));
   }
 
   @Test

@@ -39,10 +39,11 @@ final class FollowerWriter implements AutoCloseable {
     }
   }
 
-  /** Returns null if all writes are direct anyway, or if the file system has no direct I/O. */
+  /** Returns null if {@code direct-io} is set, or if the file system has no direct I/O. */
   private static @Nullable DirectWriter create(LogSegment segment) {
     SegmentAccess access = segment.access();
-    if (access.direct() != null || (access.realDisk() && !DirectWriter.supports(segment.path()))) {
+    if (access.directIo() != DirectIoMode.LARGE_REPLICA_WRITES
+        || (access.realDisk() && !DirectWriter.supports(segment.path()))) {
       return null;
     }
     return new DirectWriter(

@@ -71,9 +71,12 @@ public final class LogScanner {
     return remainder(Long.MAX_VALUE);
   }
 
-  /** Inspects only the first few megabytes after the last valid frame, for remains of a write. */
-  public boolean isFollowedByData() throws IOException {
-    return remainder(position + CHUNK_BYTES).damaged();
+  /**
+   * Looks for remains of a write only in one group, and a few more megabytes, after the last valid
+   * frame.
+   */
+  public boolean isFollowedByData(long groupSpanBytes) throws IOException {
+    return remainder(position + groupSpanBytes + CHUNK_BYTES).damaged();
   }
 
   private Remainder remainder(long limit) throws IOException {

@@ -51,11 +51,11 @@ public final class LogSegments implements AutoCloseable {
     this.directory = directory;
     boolean realDisk = disk.equals(Disk.real());
     DirectWriter direct =
-        options.directIo()
+        options.directIo() == DirectIoMode.ALL_WRITES
             ? new DirectWriter(
                 new TailCache(options.tailCacheBytes()), realDisk ? DirectWriter::openDirect : null)
             : null;
-    this.access = new SegmentAccess(kind, realDisk, direct);
+    this.access = new SegmentAccess(kind, realDisk, options.directIo(), direct);
     this.factory = new SegmentFactory(disk, directory, access);
     // A replicated log does not recycle segments. The files of all members must be identical, and
     // each recycled segment has a random salt.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param realDisk false on a test's simulated disk, which mappings and system calls would bypass
  * @param direct null if the log is written through the page cache
  */
-record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter direct) {
+record SegmentAccess(
+    LogKind kind, boolean realDisk, DirectIoMode directIo, @Nullable DirectWriter direct) {
 
   private static final int PAGE_BYTES = 4096;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();

@@ -23,7 +23,8 @@ class DirectWriterTest {
 
   private static final int CAPACITY = 256 * 1024;
   private static final int CACHE_BYTES = 32 * 1024;
-  private static final SegmentOptions DIRECT = new SegmentOptions(CAPACITY, 0, true, CACHE_BYTES);
+  private static final SegmentOptions DIRECT =
+      new SegmentOptions(CAPACITY, 0, DirectIoMode.ALL_WRITES, CACHE_BYTES);
 
   @TempDir Path directory;
 
@@ -112,7 +113,7 @@ class DirectWriterTest {
                 Disk.real(),
                 directory,
                 LogKind.SINGLE,
-                new SegmentOptions(0, 0, false, 0),
+                new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
                 new StallLog(() -> 0));
         DirectWriter writer =
             new DirectWriter(

@@ -52,7 +52,7 @@ class LogSegmentsTest {
                 Disk.real(),
                 directory,
                 LogKind.SINGLE,
-                new SegmentOptions(0, 0, false, 0),
+                new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
                 new StallLog(() -> 0)))
         .isInstanceOf(StorageException.Unavailable.class)
         .hasMessageContaining("format version 4");
@@ -99,7 +99,7 @@ class LogSegmentsTest {
             disk,
             directory,
             LogKind.SINGLE,
-            new SegmentOptions(0, 0, false, 0),
+            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
             new StallLog(() -> 0));
     segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
     segments.first().write(ByteBuffer.wrap(DATA), POSITION);

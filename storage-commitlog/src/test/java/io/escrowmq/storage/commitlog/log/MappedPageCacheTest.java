@@ -26,7 +26,7 @@ final class MappedPageCacheTest {
             Disk.real(),
             directory,
             LogKind.SINGLE,
-            new SegmentOptions(0, 0, false, 0),
+            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
             new StallLog(() -> 0))) {
       segments.add(segments.create(0, 7 * mib, 0, _ -> SegmentFactory.Pace.ALLOCATE));
       MappedPageCache cache = new MappedPageCache(segments);
@@ -56,7 +56,7 @@ final class MappedPageCacheTest {
             Disk.real(),
             directory.resolve("log"),
             LogKind.SINGLE,
-            new SegmentOptions(0, 0, false, 0),
+            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
             new StallLog(() -> 0))) {
       MappedPageCache cache = new MappedPageCache(segments);
       long from = segments.first().end() - 70_001;

@@ -29,7 +29,7 @@ class NextSegmentPacerTest {
                 disk,
                 directory,
                 LogKind.SINGLE,
-                new SegmentOptions(0, 0, false, 0),
+                new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
                 new StallLog(() -> 0));
         SegmentPreallocator preallocator =
             new SegmentPreallocator(segments, new ManualTimeSource(), pressure, () -> {})) {

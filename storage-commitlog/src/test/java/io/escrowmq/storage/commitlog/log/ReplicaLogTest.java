@@ -45,7 +45,7 @@ class ReplicaLogTest {
             disk,
             directory.resolve("log"),
             LogKind.REPLICATED,
-            new SegmentOptions(0, 0, false, 0),
+            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
             new StallLog(() -> 0));
     DiskPressure pressure =
         new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);

@@ -42,7 +42,7 @@ class SegmentRecyclingTest {
 
   private static final int CAPACITY = 64 * 1024;
   private static final SegmentOptions OPTIONS =
-      new SegmentOptions(CAPACITY, 2 * CAPACITY, false, 0);
+      new SegmentOptions(CAPACITY, 2 * CAPACITY, DirectIoMode.OFF, 0);
   private static final long LARGE = 3 * GradualFileDeleter.STEP_BYTES;
   private static final long OLD_FIRST = SegmentHeader.BYTES;
   private static final long NEW_BASE = 2 * CAPACITY;
@@ -110,7 +110,7 @@ class SegmentRecyclingTest {
 
     LogScanner scanner = new LogScanner(segments, NEW_FIRST);
     assertThat(positions(scanner)).isEmpty();
-    assertThat(scanner.isFollowedByData()).isTrue();
+    assertThat(scanner.isFollowedByData(0)).isTrue();
     assertThat(scanner.remainder()).isEqualTo(new LogScanner.Remainder(true, second));
     scanner.truncate();
     assertThat(append(recycled, NEW_FIRST, "next")).isEqualTo(second);

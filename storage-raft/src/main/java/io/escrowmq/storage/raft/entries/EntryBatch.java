@@ -16,7 +16,7 @@ final class EntryBatch {
 
   private static final int BLOCK_BYTES = DirectIoDisk.BLOCK_BYTES;
 
-  /** The buffer size: enough for a full log chunk, which is somewhat larger than 1 MiB. */
+  /** The buffer size. A larger entry takes several writes. */
   private static final int BUFFER_BYTES = 1280 * 1024;
 
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
