@@ -14,7 +14,12 @@ import java.util.stream.Stream;
  * Adapts a Raft group to the contract kit. All members' commitlogs are on the kit's faulty disk;
  * only SOFAJRaft's log is on the real disk.
  */
-record GroupEngine(StorageProvider provider) implements EngineUnderTest {
+record GroupEngine(StorageProvider provider, Map<String, String> options)
+    implements EngineUnderTest {
+
+  GroupEngine(StorageProvider provider) {
+    this(provider, SmallStores.OPTIONS);
+  }
 
   @Override
   public boolean seesTimePass() {
@@ -23,7 +28,7 @@ record GroupEngine(StorageProvider provider) implements EngineUnderTest {
 
   @Override
   public Map<String, String> options(Path directory) {
-    return SmallStores.OPTIONS;
+    return options;
   }
 
   @Override

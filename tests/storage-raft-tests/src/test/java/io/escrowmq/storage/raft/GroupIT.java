@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
+import io.escrowmq.storage.raft.library.MemberTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,8 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One shard's members, in one process, on real stores. */
 final class GroupIT {
@@ -82,9 +85,12 @@ final class GroupIT {
   }
 
   /** Large entries pass through reused buffers, and are written and read past the page cache. */
-  @Test
-  void largeEntriesInFlightReachFollowersAndAMemberThatWasAway() {
-    try (TestGroup group = TestGroup.start(folder, 3)) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void largeEntriesInFlightReachFollowersAndAMemberThatWasAway(boolean encrypted) throws Exception {
+    Optional<MemberTls> tls =
+        encrypted ? Optional.of(new TestAuthority(folder, "bank").member("a")) : Optional.empty();
+    try (TestGroup group = TestGroup.start(folder, 3, tls)) {
       int away = (group.awaitLeader() + 1) % 3;
       group.stop(away);
       try (Traffic _ = new Traffic(group)) {
@@ -95,7 +101,7 @@ final class GroupIT {
           }
         }
       }
-      group.awaitEqual();
+      group.awaitIdentical();
       assertMessages(group, 3, 12);
     }
   }

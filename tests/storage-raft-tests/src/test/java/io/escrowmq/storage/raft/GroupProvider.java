@@ -76,6 +76,7 @@ abstract class GroupProvider implements StorageProvider {
           group.start(member, context);
         }
         GroupStorage storage = new GroupStorage(group);
+        verify(group);
         open = true;
         return storage;
       } finally {
@@ -87,6 +88,9 @@ abstract class GroupProvider implements StorageProvider {
       throw new UncheckedIOException(e);
     }
   }
+
+  /** Checks a group that has just elected its leader; by default does nothing. */
+  void verify(TestGroup group) {}
 
   /**
    * Restores a backup: the first member starts from its files, and the others copy from that

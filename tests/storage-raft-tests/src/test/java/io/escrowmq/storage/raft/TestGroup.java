@@ -10,8 +10,10 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.copy.CopyFailure;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
+import io.escrowmq.storage.raft.library.MemberTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +45,7 @@ final class TestGroup implements AutoCloseable {
   private final UnaryOperator<StorageSettings> store;
   private final GroupSettings.Timing timing;
   private final AtomicReferenceArray<Member> members;
+  private Optional<MemberTls> tls = Optional.empty();
 
   private record Member(MemberTransport transport, ShardGroup group) {}
 
@@ -61,7 +64,12 @@ final class TestGroup implements AutoCloseable {
 
   /** All members, with small stores and a checkpoint every two megabytes. */
   static TestGroup start(Path folder, int members) {
+    return start(folder, members, Optional.empty());
+  }
+
+  static TestGroup start(Path folder, int members, Optional<MemberTls> tls) {
     TestGroup group = new TestGroup(folder, FreePorts.find(members), TIMING, SmallStores::of);
+    group.tls = tls;
     group.startAll();
     return group;
   }
@@ -78,7 +86,7 @@ final class TestGroup implements AutoCloseable {
 
   /** Starts a member, which may still have to wait for the others. */
   void start(int member, StorageContext context) {
-    MemberTransport transport = new MemberTransport(addresses.get(member), Optional.empty());
+    MemberTransport transport = new MemberTransport(addresses.get(member), tls);
     ShardGroup group =
         new ShardGroup(settings(member), transport, context, TimeSource.system(), () -> {});
     transport.listen(group::handle);
@@ -210,6 +218,17 @@ final class TestGroup implements AutoCloseable {
               }
               return true;
             });
+  }
+
+  /** Waits until all members have applied the same log, byte for byte. */
+  void awaitIdentical() {
+    awaitEqual();
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .ignoreExceptionsInstanceOf(CopyFailure.class)
+        .untilAsserted(() ->
+            ReplicaComparison.check(
+                IntStream.range(0, members.length()).mapToObj(this::store).toList()));
   }
 
   /** A condition to await, which returns null until it holds. */

@@ -98,7 +98,8 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     for (int i = 0; i < CrashRun.THREADS; i++) {
       int thread = i;
       CrashPlan plan =
-          new CrashPlan(seed, round, thread, share(inherited, thread, CrashRun.THREADS), weakest);
+          new CrashPlan(seed, round, thread, share(inherited, thread, CrashRun.THREADS), weakest)
+              .withEnvironment(System.getenv());
       start("writer-" + thread, () -> child.write(new WriterState(thread), plan));
     }
     start("reader", () -> child.read(new Random(seed + round)));

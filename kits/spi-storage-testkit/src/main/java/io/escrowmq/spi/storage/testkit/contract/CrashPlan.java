@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ final class CrashPlan {
   /** The maximum number of batches that a thread has in flight. */
   static final int MAX_IN_FLIGHT = 8;
 
+  /** The environment variable with the total size of one thread's large messages. */
+  static final String LARGE_BYTES = "ESCROWMQ_LARGE_BYTES";
+
   static final String TABLE = "crash";
   static final List<QueueId> QUEUES =
       List.of(
@@ -39,6 +43,10 @@ final class CrashPlan {
 
   private static final int AGE = 2 * MAX_IN_FLIGHT;
 
+  private static final int MIN_LARGE_BYTES = 128 << 10;
+  private static final int MAX_LARGE_BYTES = 1536 << 10;
+  private static final int BATCHES_PER_LARGE_MESSAGE = 20;
+
   private final Random random;
   private final Durability weakest;
   private final String name;
@@ -47,6 +55,7 @@ final class CrashPlan {
   private final Deque<AgedHoldId> decided = new ArrayDeque<>();
   private int index = -1;
   private int serial;
+  private int largeBytesLeft;
 
   /**
    * Creates a plan that starts at its first batch.
@@ -62,8 +71,19 @@ final class CrashPlan {
     inherited.forEach(id -> undecided.add(new AgedHoldId(id, -AGE)));
   }
 
+  /** Adds large messages to the plan if the child's environment asks for them. */
+  CrashPlan withEnvironment(Map<String, String> environment) {
+    largeBytesLeft = Integer.parseInt(environment.getOrDefault(LARGE_BYTES, "0"));
+    return this;
+  }
+
   WriteBatch next() {
     index++;
+    if (largeBytesLeft > 0 && random.nextInt(BATCHES_PER_LARGE_MESSAGE) == 0) {
+      int padding = Math.min(random.nextInt(MIN_LARGE_BYTES, MAX_LARGE_BYTES), largeBytesLeft);
+      largeBytesLeft -= padding;
+      return durable(List.of(append(QUEUES.getFirst(), padding)));
+    }
     return switch (random.nextInt(10)) {
       case 0, 1 -> durable(appends());
       case 2 -> durable(appendsToOneQueue());
@@ -154,6 +174,10 @@ final class CrashPlan {
 
   private Mutation append(QueueId queue) {
     int padding = random.nextInt(30) == 0 ? random.nextInt(40_000) : random.nextInt(200);
+    return append(queue, padding);
+  }
+
+  private Mutation append(QueueId queue, int padding) {
     String text = "a" + marker() + "|" + "+".repeat(padding);
     return StorageContract.appendOf(queue, text);
   }

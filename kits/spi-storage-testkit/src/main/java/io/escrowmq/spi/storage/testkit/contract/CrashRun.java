@@ -49,7 +49,7 @@ record CrashRun(Process process, Path output, Path errors) {
     /** Returns the batches that the given thread writes. */
     CrashPlan plan(int thread) {
       List<HoldId> own = CrashChild.share(inherited, thread, THREADS);
-      return new CrashPlan(seed, round, thread, own, weakest);
+      return new CrashPlan(seed, round, thread, own, weakest).withEnvironment(environment);
     }
   }
 

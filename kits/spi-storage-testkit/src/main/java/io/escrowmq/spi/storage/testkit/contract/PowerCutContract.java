@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -37,6 +38,10 @@ public abstract class PowerCutContract {
 
   private static final int CUTS = Integer.getInteger("escrowmq.power.cuts", 30);
   private static final int CONTROL_CUTS = 10;
+
+  /** The disk has room for six copies of the large messages. */
+  private static final int LARGE_BYTES_PER_THREAD = 5 << 20;
+
   private static final String NO_SYNC_LIBRARY = "libeatmydata.so";
   private static final List<Path> LIBRARIES = List.of(Path.of("/usr/lib"), Path.of("/usr/lib64"));
 
@@ -51,6 +56,14 @@ public abstract class PowerCutContract {
    */
   protected Companion companion() {
     return Companion.NONE;
+  }
+
+  /**
+   * Returns whether some batches have a message of 128 KB to 1.5 MB; by default none has more than
+   * 40 KB.
+   */
+  protected boolean writesLargeMessages() {
+    return false;
   }
 
   @Test
@@ -89,7 +102,11 @@ public abstract class PowerCutContract {
     }
   }
 
-  private PowerCutRunner cuts(Durability durability, Map<String, String> environment) {
+  private PowerCutRunner cuts(Durability durability, Map<String, String> variables) {
+    Map<String, String> environment = new HashMap<>(variables);
+    if (writesLargeMessages()) {
+      environment.put(CrashPlan.LARGE_BYTES, Integer.toString(LARGE_BYTES_PER_THREAD));
+    }
     long seed = Seeds.seed("PowerCutContract " + engine().provider().id() + " " + durability);
     String name = getClass().getSimpleName().replace("PowerCutIT", "");
     return new PowerCutRunner(

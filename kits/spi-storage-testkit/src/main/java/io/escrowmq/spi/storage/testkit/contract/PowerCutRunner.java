@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PowerCutRunner implements AutoCloseable {
 
   private static final int CUTS_PER_DISK = 10;
+  private static final int CUTS_PER_DISK_WITH_LARGE_MESSAGES = 2;
   private static final int MAX_RUN_TIME_MS = 1_200;
   private static final int MAX_RECOVERY_TIME_MS = 150;
 
@@ -64,11 +65,15 @@ final class PowerCutRunner implements AutoCloseable {
    * several cuts.
    */
   void surviveAll(int times) throws IOException {
+    int cutsPerDisk =
+        environment.containsKey(CrashPlan.LARGE_BYTES)
+            ? CUTS_PER_DISK_WITH_LARGE_MESSAGES
+            : CUTS_PER_DISK;
     StoreSetup storeSetup = freshDisk();
     CrashLedger ledger = new CrashLedger();
     int visible = 0;
     for (int round = 0; round < times; round++) {
-      if (round > 0 && round % CUTS_PER_DISK == 0) {
+      if (round > 0 && round % cutsPerDisk == 0) {
         visible += ledger.visibleMessages();
         storeSetup = freshDisk();
         ledger = new CrashLedger();
@@ -183,7 +188,7 @@ final class PowerCutRunner implements AutoCloseable {
             + " them, %d messages visible after; %s; seed %d%n",
         run.name(),
         durability,
-        environment.isEmpty() ? "" : " without syncs",
+        environment.containsKey("LD_PRELOAD") ? " without syncs" : "",
         cuts,
         cutsWhileOpening,
         acknowledged,
