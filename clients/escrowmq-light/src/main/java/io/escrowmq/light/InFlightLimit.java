@@ -15,7 +15,7 @@ final class InFlightLimit {
 
   private static final int MAX_BYTES = 32 << 20;
 
-  /** A raised limit allows at most the messages that the brokers acknowledge in this time. */
+  /** A raised limit allows about the messages that the brokers acknowledge in this time. */
   private static final long MAX_BACKLOG_MS = 500;
 
   private final int minMessages;
@@ -23,6 +23,7 @@ final class InFlightLimit {
   private final int slotBytes;
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile int minSlots;
+  private long sustainedMessages;
 
   private InFlightLimit(int minMessages, int maxMessages) {
     this.minMessages = minMessages;
@@ -58,9 +59,14 @@ final class InFlightLimit {
     acknowledged.addAndGet(messages);
   }
 
-  /** Sets the limit from the acknowledgements since the previous call. */
-  void adapt() {
-    long messages = Math.max(minMessages, acknowledged.getAndSet(0) * MAX_BACKLOG_MS / INTERVAL_MS);
+  /**
+   * Sets the limit from the acknowledgements since the previous call. The limit falls gradually,
+   * because a broker that commits large groups acknowledges nothing in some intervals.
+   */
+  synchronized void adapt() {
+    long latest = Math.min(2L * slots, acknowledged.getAndSet(0) * MAX_BACKLOG_MS / INTERVAL_MS);
+    sustainedMessages = Math.max(latest, sustainedMessages * 4 / 5);
+    long messages = Math.max(minMessages, sustainedMessages);
     minSlots = (int) ((slots + messages - 1) / messages);
   }
 }

@@ -18,8 +18,20 @@ final class InFlightLimitTest {
     limit.adapt();
     assertThat(limit.slots() / limit.slotsFor(100)).isEqualTo(messages);
     assertThat(limit.slots() / limit.slotsFor((1 << 20) - 1)).isEqualTo(32);
+  }
 
+  @Test
+  void theDefaultOutlastsAShortPauseButNotASlowBroker() {
+    InFlightLimit limit = InFlightLimit.adaptive();
+    limit.acknowledged(1_000_000);
     limit.adapt();
+    limit.adapt();
+    assertThat(limit.messages()).isEqualTo(65_536);
+
+    for (int interval = 0; interval < 12; interval++) {
+      limit.acknowledged(100);
+      limit.adapt();
+    }
     assertThat(limit.messages()).isEqualTo(8_192);
   }
 
