@@ -21,12 +21,7 @@ final class PipelinedLoad implements SendLoad {
 
   private final MessageSender sender;
   private final ArrayDeque<Future<?>> inFlight = new ArrayDeque<>();
-
-  /**
-   * The maximum number of sends in flight. The limit shrinks to the client's capacity, because each
-   * refused send costs an exception.
-   */
-  private int window;
+  private final int window;
 
   PipelinedLoad(MessageSender sender, int bodyBytes) {
     this.sender = sender;
@@ -67,7 +62,10 @@ final class PipelinedLoad implements SendLoad {
       if (inFlight.isEmpty()) {
         throw new IllegalStateException("the client refuses a send although none is in flight");
       }
-      window = Math.max(1, inFlight.size() - 1 - inFlight.size() / 16);
+      // A refusal costs an exception, so make room for many sends. The client's limit can grow.
+      for (int left = 1 + inFlight.size() / 16; left > 0; left--) {
+        awaitOldest();
+      }
     }
   }
 
