@@ -32,7 +32,12 @@ record MariaDbDriver() implements DatabaseDriver {
 
   /** The settings that TiDB or OceanBase may lack. */
   private static final List<String> OPTIONAL_SESSION =
-      List.of("completion_type = 'NO_CHAIN'", "sql_safe_updates = 0", "sql_big_selects = 1");
+      List.of(
+          "completion_type = 'NO_CHAIN'",
+          "sql_safe_updates = 0",
+          "sql_big_selects = 1",
+          // A conversion to a narrower character set replaces characters, even in strict mode.
+          "character_set_connection = @@character_set_client");
 
   /** The error codes for an unknown variable and for an unsupported feature. */
   private static final Set<Integer> UNSUPPORTED_CODES = Set.of(1193, 1235);

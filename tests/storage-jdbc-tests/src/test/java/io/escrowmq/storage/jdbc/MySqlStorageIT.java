@@ -166,8 +166,13 @@ class MySqlStorageIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void everyByteIsKeptWithAndWithoutMultipleStatements(boolean allowed) {
+  @CsvSource({
+    "allowMultiQueries=true",
+    "allowMultiQueries=false",
+    "sessionVariables=sql_mode='NO_BACKSLASH_ESCAPES'",
+    "sessionVariables=collation_connection=utf8_general_ci"
+  })
+  void everyByteIsKeptWithAnyUrlParameter(String parameter) {
     byte[] body = new byte[512];
     for (int i = 0; i < body.length; i++) {
       body[i] = (byte) (i % 2 == 0 ? i / 2 : '\'');
@@ -178,8 +183,8 @@ class MySqlStorageIT {
             .propertiesText("KEYS\u0001\\';?\"{x}\uD83D\uDE00\u0002")
             .build();
     HoldId id = new HoldId(0x275c, 0x5c27);
-    String url = MySqlServer.adminUrlFor(directory) + "&allowMultiQueries=" + allowed;
-    try (Storage storage = open(Map.of("url", url))) {
+    String url = MySqlServer.adminUrlFor(directory) + "&" + parameter;
+    try (Storage storage = open(Map.of("url", url, "tail-cache-bytes", "0"))) {
       written(
           storage,
           List.of(new Mutation.Hold(id, QUEUE, message, HoldKind.DELAY, 1, Bytes.wrap(body))));
