@@ -146,7 +146,9 @@ public final class WriterSession {
       }
       ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
       ownership.beforeFirstCommit(newest.nextEpoch());
-      ownership.connectionFactory().primary().commit(handle, dialect);
+      // Commit in a separate request, so that a conflict with a competing server stays retriable.
+      handle.getConnection().commit();
+      ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
       dialect.ensureDurability(handle, true);
       if (ownership.isRewound()) {
         throw new StoreRewoundException(true);

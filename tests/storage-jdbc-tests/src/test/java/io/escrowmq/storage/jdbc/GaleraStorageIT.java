@@ -11,7 +11,13 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +66,33 @@ class GaleraStorageIT extends WithoutLocksContract {
         assertThat(rows.get("kit", key)).map(TableRow::value).contains(value);
       }
     }
+  }
+
+  @Test
+  void serversThatLoseTheRaceForTheStoreFindItsOwner() throws InterruptedException {
+    open(0).close();
+    // Delays inserts until the next half second, so that the servers' first commits conflict.
+    MariaDbServer.execute(
+        MariaDbServer.galeraUrlFor(directory, 0),
+        "create trigger align after insert on mq_group for each row"
+            + " set @slept = sleep(0.5 - mod(unix_timestamp(sysdate(6)), 0.5))");
+    List<Callable<Storage>> servers = new ArrayList<>();
+    for (int node : List.of(0, 1, 2)) {
+      servers.add(() -> open(node, Map.of("own-timeout-ms", "0")));
+    }
+    List<Throwable> failures = new ArrayList<>();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Storage> opened : threads.invokeAll(servers)) {
+        if (opened.state() == Future.State.SUCCESS) {
+          opened.resultNow().close();
+        } else {
+          failures.add(opened.exceptionNow());
+        }
+      }
+    }
+    assertThat(failures)
+        .hasSize(2)
+        .allSatisfy(failure -> assertThat(failure).hasMessageContaining("open in another server"));
   }
 
   @Test
