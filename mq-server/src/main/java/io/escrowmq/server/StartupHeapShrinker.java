@@ -2,6 +2,7 @@ package io.escrowmq.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 
 /**
  * Shrinks the heap after startup, so that the memory used by startup garbage returns to the
@@ -14,7 +15,7 @@ final class StartupHeapShrinker {
   private static final String MAX_FREE = "MaxHeapFreeRatio";
 
   /**
-   * The heap is not shrunk if more than this many bytes are in use. Such a heap holds recovered
+   * The heap is not shrunk if more than this many bytes have survived a collection. Such a heap holds recovered
    * state, and a full collection would take too long.
    */
   private static final long MAX_USED_BYTES = 128L << 20;
@@ -27,7 +28,7 @@ final class StartupHeapShrinker {
     Runtime runtime = Runtime.getRuntime();
     if (!Boolean.parseBoolean(value(vm, "UseG1GC"))
         || Long.parseLong(value(vm, "MinHeapSize")) >= runtime.totalMemory()
-        || runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
+        || survivedBytes() > MAX_USED_BYTES) {
       return;
     }
     shrink(vm);
@@ -48,6 +49,14 @@ final class StartupHeapShrinker {
       vm.setVMOption(MAX_FREE, maxFree);
       vm.setVMOption(MIN_FREE, minFree);
     }
+  }
+
+  /** Omits eden, whose garbage depends on the time since the last collection. */
+  private static long survivedBytes() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+        .mapToLong(pool -> pool.getUsage().getUsed())
+        .sum();
   }
 
   private static String value(HotSpotDiagnosticMXBean vm, String option) {
