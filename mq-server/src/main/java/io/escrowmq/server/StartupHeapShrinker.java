@@ -15,8 +15,8 @@ final class StartupHeapShrinker {
   private static final String MAX_FREE = "MaxHeapFreeRatio";
 
   /**
-   * The heap is not shrunk if more than this many bytes have survived a collection. Such a heap holds recovered
-   * state, and a full collection would take too long.
+   * The heap is not shrunk if more than this many bytes have survived a collection. Such a heap
+   * holds recovered state, and a full collection would take too long.
    */
   private static final long MAX_USED_BYTES = 128L << 20;
 

@@ -34,11 +34,13 @@ class PipelinedLoadTest {
   }
 
   @Test
-  void learnsTheCapacityOfTheClientFromOneRefusal() throws Exception {
-    PipelinedLoad load = new PipelinedLoad(FakeSender.ofFutures(() -> send(100)), 100);
+  void followsAGrowingCapacityWithFewRefusals() throws Exception {
+    PipelinedLoad load =
+        new PipelinedLoad(FakeSender.ofFutures(() -> send(refusals == 0 ? 800 : 1_600)), 100);
 
-    assertThat(load.run(UNLIMITED, 1_001)).isEqualTo(1_001);
-    assertThat(refusals).isEqualTo(1);
+    assertThat(load.run(UNLIMITED, 2_001)).isEqualTo(2_001);
+    assertThat(maxInFlight).isEqualTo(1_600);
+    assertThat(refusals).isEqualTo(5);
     assertThat(inFlight).isZero();
   }
 
