@@ -31,7 +31,8 @@ final class ContinuingConsumer implements AutoCloseable, MessageListenerConcurre
     consumer.setHeartbeatBrokerInterval(1000);
     consumer.subscribe(MixedLoad.PLAIN, "*");
     consumer.setMessageListener(this);
-    CallTimeouts.lengthen(consumer);
+    // The request timeout keeps its default, because each request to a paused server takes that
+    // long.
     consumer.start();
   }
 
