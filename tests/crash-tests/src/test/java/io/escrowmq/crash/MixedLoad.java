@@ -34,6 +34,7 @@ final class MixedLoad implements Load {
   private final long pauseMs;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
+  private final AtomicLong sequence = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final DefaultMQProducer producer;
   private final TransactionMQProducer transactions;
@@ -145,7 +146,7 @@ final class MixedLoad implements Load {
             + "-"
             + Long.toHexString(seed)
             + "-"
-            + ledger.attempted.size()
+            + sequence.incrementAndGet()
             + "-"
             + System.nanoTime();
     ledger.attempted.put(key, true);
