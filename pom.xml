@@ -23,6 +23,7 @@
     <module>lib/codec</module>
     <module>kits/spi-storage-testkit</module>
     <module>kits/dev-mariadb</module>
+    <module>kits/dev-ignite</module>
     <module>kits/kept-checks</module>
     <module>lib/certificates</module>
     <module>lib/json-reader</module>
@@ -145,6 +146,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <californium.version>3.14.0</californium.version>
+    <!-- The client. The version of the server for tests is in kits/dev-ignite/server. -->
+    <ignite.version>3.1.0</ignite.version>
     <jraft.version>1.4.1</jraft.version>
 
     <!-- Tests -->
@@ -188,7 +191,7 @@
     <test.crash-rounds>2</test.crash-rounds>
     <test.torn-samples>6</test.torn-samples>
     <test.kit-queues>10000</test.kit-queues>
-    <test.excluded-groups>campaign | mariadb | mysql | power-cuts</test.excluded-groups>
+    <test.excluded-groups>campaign | mariadb | mysql | ignite | power-cuts</test.excluded-groups>
     <test.groups />
     <!-- Random tests use this seed. Campaigns draw their own, and -Descrowmq.seed replays one. -->
     <test.seed>1</test.seed>
@@ -369,6 +372,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>dev-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>dev-ignite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1205,7 +1213,7 @@
         <test.jvm-args>-da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xmx1g</test.jvm-args>
         <test.time-limit>4 h</test.time-limit>
         <test.module-seconds>14400</test.module-seconds>
-        <test.excluded-groups>mariadb | mysql | power-cuts</test.excluded-groups>
+        <test.excluded-groups>mariadb | mysql | ignite | power-cuts</test.excluded-groups>
       </properties>
     </profile>
     <profile>
@@ -1225,6 +1233,30 @@
         <test.time-limit>90 m</test.time-limit>
         <test.module-seconds>7200</test.module-seconds>
       </properties>
+    </profile>
+    <profile>
+      <!-- The same for Apache Ignite (./mq test on ignite). The servers that tests start inherit the plug-in folder. -->
+      <id>ignite</id>
+      <properties>
+        <test.groups>ignite</test.groups>
+        <test.excluded-groups>campaign | power-cuts</test.excluded-groups>
+        <test.time-limit>30 m</test.time-limit>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <environmentVariables>
+                  <MQ_PLUGINS>${maven.multiModuleProjectDirectory}/storage-ignite/target/plugins</MQ_PLUGINS>
+                </environmentVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <id>power-cuts</id>
