@@ -44,7 +44,8 @@ record DemoOptions(
         --transfers N        how many transfers, from 20 (default: 400)
         --accounts N         how many accounts on each side (default: 20)
         --seed N             repeat the run with this seed (default: 42)
-        --storage TYPE       storage engine of that server
+        --storage TYPE       storage engine of that server; ignite starts two servers on three Apache Ignite nodes and kills
+                             one of each, unless --set storage.ignite.addresses=... names a cluster
         --cluster            three servers that replicate (storage engine raft); their leader is killed twice
         --set KEY=VALUE      any setting of that server, for example --set storage.durability=written; repeatable
         --no-kill            do not kill the server in the middle
@@ -79,6 +80,17 @@ record DemoOptions(
             given.has("--keep"));
     options.check();
     return options;
+  }
+
+  /** Whether the demo starts an Apache Ignite cluster, and two servers that share it. */
+  boolean startsIgnite() {
+    return settings.contains("--escrowmq.storage.type=ignite")
+        && settings.stream().noneMatch(set -> set.startsWith("--escrowmq.storage.ignite.addresses="));
+  }
+
+  /** Whether another server takes over from a killed server. */
+  boolean hasFailover() {
+    return cluster || startsIgnite();
   }
 
   private void check() throws UsageException {

@@ -41,7 +41,7 @@ import org.jdbi.v3.core.JdbiException;
  *   <li>part of the other half, then the server is killed under load and restarted while the
  *       senders retry;
  *   <li>with a cluster, the same again: each time the leader is killed, and the other servers take
- *       over;
+ *       over. On Apache Ignite, the first kill is that of a database node;
  *   <li>a wait until every transfer is settled: credited, or never debited;
  *   <li>the audit.
  * </ol>
@@ -91,11 +91,14 @@ final class DemoRun implements DemoCommand.Run {
       if (servers.isEmpty()) {
         return runOn(options.address().orElseThrow());
       }
+      if (options.startsIgnite()) {
+        out.println("Starting three Apache Ignite nodes, which takes about a minute.");
+      }
       servers.get().start();
       String nameServers = servers.get().nameServers();
       out.println(
-          (options.cluster()
-                  ? "Three servers started; their name servers are at "
+          (options.hasFailover()
+                  ? (options.cluster() ? "Three" : "Two") + " servers started; their name servers are at "
                   : "Server started; its name server is at ")
               + nameServers
               + ".");
@@ -199,7 +202,7 @@ final class DemoRun implements DemoCommand.Run {
       TransferSenders.await(senders.submit(half));
       return;
     }
-    int kills = options.cluster() ? CLUSTER_KILLS : 1;
+    int kills = options.hasFailover() ? CLUSTER_KILLS : 1;
     for (int kill = 0; kill < kills; kill++) {
       killUnderLoad(
           servers.get(),
@@ -219,21 +222,35 @@ final class DemoRun implements DemoCommand.Run {
     transferTracker.await(
         () -> transferTracker.attemptedSoFar() >= killAfter, SEND_TIMEOUT, running::checkAlive);
     ServerProcess leader = running.leader(); // the leader may have changed
+    boolean killsDatabase = options.startsIgnite() && running.igniteKills() == 0;
     long killedMs = clock.millis();
-    running.kill(leader);
+    if (killsDatabase) {
+ running.killIgniteNode();
+} else {
+ running.kill(leader);
+}
     transferTracker.killed(killedMs, clock.millis());
     String killed = " with SIGKILL after " + transferTracker.attemptedSoFar() + " sends. ";
     pendingTransfers.addAll(senders.submit(load.subList(beforeKill, load.size())));
-    if (options.cluster()) {
-      bar.printLine("Killed the leader" + killed + "The other servers take over.");
-      awaitSuccessor(running.kills());
-      bar.printLine("One of them accepted the next message. Restarting the killed server.");
+    if (killsDatabase) {
+      bar.printLine("Killed an Ignite node" + killed + "The other two nodes continue without it.");
+      awaitSuccessor(running.igniteKills());
+    } else {
+      recover(running, leader, killed, bar);
+    }
+    TransferSenders.await(pendingTransfers);
+  }
+
+  private void recover(DemoServers running, ServerProcess leader, String killed, ProgressBar bar) throws InterruptedException {
+    if (options.hasFailover()) {
+      bar.printLine("Killed the leader" + killed + "Another server takes over.");
+      awaitSuccessor(running.kills() + running.igniteKills());
+      bar.printLine("The new leader accepted the next message. Restarting the killed server.");
     } else {
       bar.printLine("Killed the server" + killed + "Starting it again.");
     }
     running.restart(leader);
     bar.printLine("The server is back.");
-    TransferSenders.await(pendingTransfers);
   }
 
   private void awaitSuccessor(int kills) throws InterruptedException {
@@ -242,7 +259,7 @@ final class DemoRun implements DemoCommand.Run {
       throw new DemoFailure(
           "No server accepted a message within "
               + SEND_TIMEOUT.toSeconds()
-              + " s after the leader was killed.",
+              + " s after the kill.",
           "Read the logs of the servers, kept in " + workDir + ".");
     }
   }
@@ -287,7 +304,10 @@ final class DemoRun implements DemoCommand.Run {
             .row("settled by check-back", transferTracker.settledByCheckBack())
             .row("duplicates filtered", transferTracker.duplicates())
             .row("server kills (SIGKILL)", servers.map(DemoServers::kills).orElse(0));
-    if (options.cluster()) {
+    if (options.startsIgnite()) {
+      table.row("Ignite node kills (SIGKILL)", servers.orElseThrow().igniteKills());
+    }
+    if (options.hasFailover()) {
       table
           .row("next message accepted after", seconds(transferTracker.failoverTimes()))
           .row("rolled back but delivered", deliveredButRolledBack.size());
@@ -304,7 +324,7 @@ final class DemoRun implements DemoCommand.Run {
       out.println("What is wrong:");
       audit.summary().forEach(line -> out.println("  " + line));
     }
-    return audit.conserved() && (deliveredButRolledBack.isEmpty() || !options.cluster());
+    return audit.conserved() && (deliveredButRolledBack.isEmpty() || !options.hasFailover());
   }
 
   private static String seconds(List<Duration> times) {

@@ -1,5 +1,8 @@
 package io.escrowmq.samples.bank;
 
+import io.escrowmq.dev.ignite.DevIgnite;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
@@ -13,16 +16,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The servers of a run: a single server, or three replicating servers with one leader. */
+/** The servers of a run: a single server, three replicating servers, or two servers on an Apache Ignite cluster. One server is the leader. */
 final class DemoServers implements AutoCloseable {
   private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL_INTERVAL_MS = 100;
+  private static final int IGNITE_NODES = 3;
 
   private final DemoOptions options;
   private final Path jar;
   private final Path folder;
   private final List<ServerProcess> members = new CopyOnWriteArrayList<>();
+  private volatile @Nullable DevIgnite ignite;
   private int kills;
+  private int igniteKills;
 
   DemoServers(DemoOptions options, Path jar, Path folder) {
     this.options = options;
@@ -39,10 +45,23 @@ final class DemoServers implements AutoCloseable {
       for (List<String> settings : MemberSettings.of(1)) {
         launch(folder.resolve("server-" + members.size()), settings);
       }
+    } else if (options.startsIgnite()) {
+      launchOnIgnite();
     } else {
       launch(folder.resolve("server"), List.of());
     }
     members.forEach(member -> await(member, member::awaitReady));
+  }
+
+  private void launchOnIgnite() throws IOException {
+    DevIgnite database = DevIgnite.start(IGNITE_NODES);
+    ignite = database;
+    for (String name : List.of("server-0", "server-1")) {
+      List<String> settings = new ArrayList<>(database.serverSettings("demo"));
+      settings.add("--escrowmq.cluster.shards=1");
+      settings.add("--escrowmq.cluster.server-name=" + name);
+      launch(folder.resolve(name), settings);
+    }
   }
 
   private void launch(Path dataDir, List<String> own) throws IOException {
@@ -115,6 +134,16 @@ final class DemoServers implements AutoCloseable {
     kills++;
   }
 
+  /** Kills an Ignite node with SIGKILL. The node stays down. */
+  void killIgniteNode() {
+    Objects.requireNonNull(ignite).kill(Math.floorMod(options.seed(), IGNITE_NODES));
+    igniteKills++;
+  }
+
+  int igniteKills() {
+    return igniteKills;
+  }
+
   /** Starts a killed server again, on the same data and the same ports. */
   void restart(ServerProcess server) {
     await(server, server::restart);
@@ -138,5 +167,8 @@ final class DemoServers implements AutoCloseable {
   @Override
   public void close() {
     members.forEach(ServerProcess::close);
+    if (ignite != null) {
+      ignite.close();
+    }
   }
 }

@@ -82,6 +82,19 @@ final class DemoOptionsTest {
         .hasMessageContaining("--cluster always uses the storage engine raft");
   }
 
+  @Test
+  void startsIgniteUnlessAClusterIsNamed() throws Exception {
+    Path jar = Files.createFile(folder.resolve("server.jar"));
+    List<String> line = new ArrayList<>(List.of("--server-jar", jar.toString()));
+    assertThat(DemoOptions.parse(line).startsIgnite()).isFalse();
+
+    line.addAll(List.of("--storage", "ignite"));
+    assertThat(DemoOptions.parse(line).startsIgnite()).isTrue();
+
+    line.addAll(List.of("--set", "storage.ignite.addresses=db:10800"));
+    assertThat(DemoOptions.parse(line).startsIgnite()).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
