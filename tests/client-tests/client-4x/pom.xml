@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-ignite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>dev-mariadb</artifactId>
       <scope>test</scope>
     </dependency>

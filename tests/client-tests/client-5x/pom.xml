@@ -67,6 +67,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-ignite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>dev-mariadb</artifactId>
       <scope>test</scope>
     </dependency>
@@ -344,6 +349,51 @@
                   </excludes>
                   <systemPropertyVariables>
                     <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url={mysql} ${escrowmq.test.settings}</escrowmq.test.settings>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For ./mq test on Ignite: runs the tests that depend on the engine, and no other execution. -->
+      <id>ignite</id>
+      <properties>
+        <test.groups />
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-it</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>over-tls</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-postgresql</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-ignite</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>ignite</reportNameSuffix>
+                  <excludes>
+                    <exclude>${test.not-everywhere}</exclude>
+                    <exclude>**/TlsIT.java</exclude>
+                  </excludes>
+                  <systemPropertyVariables>
+                    <escrowmq.test.settings>--escrowmq.storage.type=ignite {ignite} ${escrowmq.test.settings}</escrowmq.test.settings>
                   </systemPropertyVariables>
                 </configuration>
               </execution>

@@ -19,9 +19,12 @@ final class ClusterServers {
   }
 
   static ServerProcess start(Path directory, String url, int shards, String... more) {
-    List<String> settings = new ArrayList<>();
-    settings.add("--escrowmq.storage.type=jdbc");
-    settings.add("--escrowmq.storage.jdbc.url=" + url);
+    return start(directory, "jdbc", List.of("--escrowmq.storage.jdbc.url=" + url), shards, more);
+  }
+
+  static ServerProcess start(Path directory, String engine, List<String> engineSettings, int shards, String... more) {
+    List<String> settings = new ArrayList<>(engineSettings);
+    settings.add("--escrowmq.storage.type=" + engine);
     settings.add("--escrowmq.cluster.shards=" + shards);
     settings.add("--escrowmq.cluster.server-name=" + directory.getFileName());
     settings.add("--escrowmq.transactions.check-first=2s");

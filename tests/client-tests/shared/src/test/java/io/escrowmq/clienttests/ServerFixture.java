@@ -1,5 +1,6 @@
 package io.escrowmq.clienttests;
 
+import io.escrowmq.dev.ignite.DevIgnite;
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.postgres.DevPostgres;
@@ -30,7 +31,7 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   /**
    * More settings of the server, separated by blanks, for example another storage engine. {@code
    * {data}} stands for the server's own folder, {@code {postgres}}, {@code {mariadb}} and {@code
-   * {mysql}} for a schema of its own.
+   * {mysql}} for a schema of its own, and {@code {ignite}} for all settings of a store in Apache Ignite.
    */
   private static final String MORE_SETTINGS = "escrowmq.test.settings";
 
@@ -96,7 +97,9 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   private static List<String> settings(Path data, List<String> more) {
     List<String> settings = new ArrayList<>(SETTINGS);
     for (String setting : System.getProperty(MORE_SETTINGS, "").split(" ", -1)) {
-      if (!setting.isEmpty()) {
+      if (setting.equals("{ignite}")) {
+        settings.addAll(Ignite.CLUSTER.serverSettings(schemaOf(data)));
+      } else if (!setting.isEmpty()) {
         settings.add(resolved(setting, data));
       }
     }
@@ -130,6 +133,11 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   /** One MariaDB for all tests of a JVM. MariaDB must be installed. */
   private static final class MariaDb {
     static final DevMariaDb SERVER = DevMariaDb.start();
+  }
+
+  /** One Ignite node for all tests of a JVM. The cluster campaign of crash-tests uses three. */
+  private static final class Ignite {
+    static final DevIgnite CLUSTER = DevIgnite.start(1);
   }
 
   /** One MySQL for all tests of a JVM. MySQL must be installed. */
