@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-ignite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>dev-mariadb</artifactId>
     </dependency>
     <dependency>
@@ -82,6 +86,12 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <!-- For the baseline of the engine ignite. It runs on the official client's Netty. -->
+      <groupId>org.apache.ignite</groupId>
+      <artifactId>ignite-client</artifactId>
+      <version>${ignite.version}</version>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>

@@ -22,7 +22,8 @@ final class ClusterServers {
     return start(directory, "jdbc", List.of("--escrowmq.storage.jdbc.url=" + url), shards, more);
   }
 
-  static ServerProcess start(Path directory, String engine, List<String> engineSettings, int shards, String... more) {
+  static ServerProcess start(
+      Path directory, String engine, List<String> engineSettings, int shards, String... more) {
     List<String> settings = new ArrayList<>(engineSettings);
     settings.add("--escrowmq.storage.type=" + engine);
     settings.add("--escrowmq.cluster.shards=" + shards);

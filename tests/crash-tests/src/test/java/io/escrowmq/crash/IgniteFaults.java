@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** Runs two servers on an Apache Ignite cluster. Odd rounds kill the Ignite nodes in turn, and even rounds kill a server. */
+/**
+ * Runs two servers on an Apache Ignite cluster. Odd rounds kill the Ignite nodes in turn, and even
+ * rounds kill a server.
+ */
 final class IgniteFaults implements ClusterCampaign.Faults {
   private final DevIgnite ignite;
   private int rounds;
@@ -18,7 +21,8 @@ final class IgniteFaults implements ClusterCampaign.Faults {
 
   @Override
   public ServerProcess start(int server, Path directory) {
-    return ClusterServers.start(directory, "ignite", ignite.serverSettings("campaign"), ClusterCampaign.SHARDS);
+    return ClusterServers.start(
+        directory, "ignite", ignite.serverSettings("campaign"), ClusterCampaign.SHARDS);
   }
 
   @Override

@@ -40,7 +40,10 @@ final class IgniteIT {
     assertThat(campaign.run(new IgniteFaults(ignite))).isEmpty();
   }
 
-  /** Each store adds messages, and passes its open transactions and delayed messages on to the next store. */
+  /**
+   * Each store adds messages, and passes its open transactions and delayed messages on to the next
+   * store.
+   */
   @Test
   void aStoreIsCopiedFromTheCommitlogBackedUpRestoredAndCopiedBack() throws Exception {
     Store first = new Store("commitlog", directory.resolve("first"));
@@ -52,10 +55,20 @@ final class IgniteIT {
     run(List.of("storage", "copy"), first.as("--from"), copied.as("--to"));
     try (ServerProcess server = copied.start()) {
       send(server);
-      ServerCommand.run(ServerProcess.jar(), "backup", "--data", copied.data().toString(), "--to", "monday", "--verify");
+      ServerCommand.run(
+          ServerProcess.jar(),
+          "backup",
+          "--data",
+          copied.data().toString(),
+          "--to",
+          "monday",
+          "--verify");
       server.stop();
     }
-    run(List.of("restore"), List.of("--from", copied.data().resolve("backups/monday").toString()), restored.as("--to"));
+    run(
+        List.of("restore"),
+        List.of("--from", copied.data().resolve("backups/monday").toString()),
+        restored.as("--to"));
     sendAndStop(restored);
     run(List.of("storage", "copy"), restored.as("--from"), last.as("--to"));
 
@@ -112,12 +125,15 @@ final class IgniteIT {
     /** Returns the options that name this store as {@code --from} or {@code --to}. */
     List<String> as(String side) {
       List<String> words = new ArrayList<>(List.of(side, engine + ":" + data));
-      engineSettings().forEach(setting -> words.add(setting.replace("--escrowmq.", side + "-set=")));
+      engineSettings()
+          .forEach(setting -> words.add(setting.replace("--escrowmq.", side + "-set=")));
       return words;
     }
 
     private List<String> engineSettings() {
-      return engine.equals("ignite") ? ignite.serverSettings(data.getFileName().toString()) : List.of();
+      return engine.equals("ignite")
+          ? ignite.serverSettings(data.getFileName().toString())
+          : List.of();
     }
   }
 }

@@ -153,8 +153,12 @@ final class BillOfMaterials {
         | component | licence |
         |---|---|
         """;
+    boolean embedsCode = rows.stream().anyMatch(row -> row.matches("[|] (jdbi3-core|re2j) .*"));
     Files.writeString(
         folder.resolve("README.md"),
-        table + String.join("\n", rows.stream().sorted().toList()) + "\n" + EMBEDDED_CODE_NOTICES);
+        table
+            + String.join("\n", rows.stream().sorted().toList())
+            + "\n"
+            + (embedsCode ? EMBEDDED_CODE_NOTICES : ""));
   }
 }

@@ -56,6 +56,22 @@ record InstallationLayout(Path folder, SourceTree tree) {
     return new InstallationLayout(target, tree);
   }
 
+  /**
+   * Creates the folder of a storage engine that is shipped as a plug-in: its jars, their list and
+   * their licences.
+   *
+   * @param target the folder's location; existing contents are deleted
+   */
+  static InstallationLayout createPlugin(SourceTree tree, String engine, Path target)
+      throws IOException {
+    String module = "storage-" + engine;
+    BillOfMaterials billOfMaterials = BillOfMaterials.of(tree, List.of(module));
+    FileUtils.deleteDirectory(target.toFile());
+    copyFolder(tree.target(module).resolve("plugins").resolve(engine), target);
+    billOfMaterials.write(target);
+    return new InstallationLayout(target, tree);
+  }
+
   /** Returns the relative paths of all files in the folder, sorted. */
   List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {

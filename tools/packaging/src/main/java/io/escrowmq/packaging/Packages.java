@@ -90,6 +90,11 @@ public final class Packages implements Callable<Integer> {
     }
     written.add(dist.resolve(name + "-chart.tgz"));
     HelmChart.write(sources, written.getLast());
+    written.add(dist.resolve(name + "-plugin-ignite.tar.gz"));
+    TarArchive.write(
+        InstallationLayout.createPlugin(sources, "ignite", scratch.resolve("ignite")),
+        "ignite",
+        written.getLast());
     written.add(dist.resolve(name + "-" + BillOfMaterials.FILE));
     Files.copy(layout.folder().resolve(BillOfMaterials.FILE), written.getLast());
     Files.write(dist.resolve("SHA256SUMS"), sums(written));

@@ -39,13 +39,13 @@ record SourceTree(Path folder, String version, Instant time) {
   }
 
   /**
-   * Returns the build directory of a program: the server, the SQL worker, or a tool in {@code
-   * tools}.
+   * Returns the build directory of a program: the server, the SQL worker, a plug-in, or a tool in
+   * {@code tools}.
    */
   Path target(String program) {
     String module =
         switch (program) {
-          case "mq-server" -> program;
+          case "mq-server", "storage-ignite" -> program;
           case WORKER -> "core/" + program;
           default -> "tools/" + program;
         };

@@ -85,7 +85,8 @@ record DemoOptions(
   /** Whether the demo starts an Apache Ignite cluster, and two servers that share it. */
   boolean startsIgnite() {
     return settings.contains("--escrowmq.storage.type=ignite")
-        && settings.stream().noneMatch(set -> set.startsWith("--escrowmq.storage.ignite.addresses="));
+        && settings.stream()
+            .noneMatch(set -> set.startsWith("--escrowmq.storage.ignite.addresses="));
   }
 
   /** Whether another server takes over from a killed server. */

@@ -98,7 +98,8 @@ final class DemoRun implements DemoCommand.Run {
       String nameServers = servers.get().nameServers();
       out.println(
           (options.hasFailover()
-                  ? (options.cluster() ? "Three" : "Two") + " servers started; their name servers are at "
+                  ? (options.cluster() ? "Three" : "Two")
+                      + " servers started; their name servers are at "
                   : "Server started; its name server is at ")
               + nameServers
               + ".");
@@ -225,10 +226,10 @@ final class DemoRun implements DemoCommand.Run {
     boolean killsDatabase = options.startsIgnite() && running.igniteKills() == 0;
     long killedMs = clock.millis();
     if (killsDatabase) {
- running.killIgniteNode();
-} else {
- running.kill(leader);
-}
+      running.killIgniteNode();
+    } else {
+      running.kill(leader);
+    }
     transferTracker.killed(killedMs, clock.millis());
     String killed = " with SIGKILL after " + transferTracker.attemptedSoFar() + " sends. ";
     pendingTransfers.addAll(senders.submit(load.subList(beforeKill, load.size())));
@@ -241,7 +242,8 @@ final class DemoRun implements DemoCommand.Run {
     TransferSenders.await(pendingTransfers);
   }
 
-  private void recover(DemoServers running, ServerProcess leader, String killed, ProgressBar bar) throws InterruptedException {
+  private void recover(DemoServers running, ServerProcess leader, String killed, ProgressBar bar)
+      throws InterruptedException {
     if (options.hasFailover()) {
       bar.printLine("Killed the leader" + killed + "Another server takes over.");
       awaitSuccessor(running.kills() + running.igniteKills());
@@ -257,9 +259,7 @@ final class DemoRun implements DemoCommand.Run {
     if (!transferTracker.await(
         () -> transferTracker.failoverTimes().size() == kills, SEND_TIMEOUT, () -> {})) {
       throw new DemoFailure(
-          "No server accepted a message within "
-              + SEND_TIMEOUT.toSeconds()
-              + " s after the kill.",
+          "No server accepted a message within " + SEND_TIMEOUT.toSeconds() + " s after the kill.",
           "Read the logs of the servers, kept in " + workDir + ".");
     }
   }

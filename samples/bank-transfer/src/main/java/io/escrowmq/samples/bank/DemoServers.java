@@ -1,8 +1,6 @@
 package io.escrowmq.samples.bank;
 
 import io.escrowmq.dev.ignite.DevIgnite;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
@@ -12,11 +10,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The servers of a run: a single server, three replicating servers, or two servers on an Apache Ignite cluster. One server is the leader. */
+/**
+ * The servers of a run: a single server, three replicating servers, or two servers on an Apache
+ * Ignite cluster. One server is the leader.
+ */
 final class DemoServers implements AutoCloseable {
   private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL_INTERVAL_MS = 100;

@@ -31,7 +31,8 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   /**
    * More settings of the server, separated by blanks, for example another storage engine. {@code
    * {data}} stands for the server's own folder, {@code {postgres}}, {@code {mariadb}} and {@code
-   * {mysql}} for a schema of its own, and {@code {ignite}} for all settings of a store in Apache Ignite.
+   * {mysql}} for a schema of its own, and {@code {ignite}} for all settings of a store in Apache
+   * Ignite.
    */
   private static final String MORE_SETTINGS = "escrowmq.test.settings";
 
