@@ -28,6 +28,7 @@
     <module>lib/certificates</module>
     <module>lib/json-reader</module>
     <module>lib/rocksdb-files</module>
+    <module>lib/database-store</module>
     <module>storage-jdbc</module>
     <module>storage-commitlog</module>
     <module>storage-rocksdb</module>
@@ -247,6 +248,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>rocksdb-files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>database-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

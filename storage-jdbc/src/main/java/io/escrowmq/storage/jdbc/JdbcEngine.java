@@ -1,5 +1,17 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.history.CommitMark;
+import io.escrowmq.database.store.history.LastCommitFile;
+import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.rows.PreparedBatch;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.DueTimeLowerBounds;
+import io.escrowmq.database.store.writing.JobQueue;
+import io.escrowmq.database.store.writing.ReceiptDispatcher;
+import io.escrowmq.database.store.writing.StoreHealthTracker;
+import io.escrowmq.database.store.writing.StoredDecisions;
+import io.escrowmq.database.store.writing.TailCache;
+import io.escrowmq.database.store.writing.WriteDeadlineWatchdog;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -22,37 +34,22 @@ import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
-import io.escrowmq.storage.jdbc.history.CommitMark;
-import io.escrowmq.storage.jdbc.history.LastCommitFile;
-import io.escrowmq.storage.jdbc.history.RewindDetector;
 import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
 import io.escrowmq.storage.jdbc.intake.IntakeRows;
 import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
 import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
-import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
-import io.escrowmq.storage.jdbc.writing.StoreHealthTracker;
 import io.escrowmq.storage.jdbc.writing.StoreOwnershipGuard;
-import io.escrowmq.storage.jdbc.writing.StoredDecisions;
-import io.escrowmq.storage.jdbc.writing.TailCache;
-import io.escrowmq.storage.jdbc.writing.WriteDeadlineWatchdog;
-import io.escrowmq.storage.jdbc.writing.WriterJob;
 import io.escrowmq.storage.jdbc.writing.WriterSession;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +87,9 @@ final class JdbcEngine implements AutoCloseable {
     JdbcOptions options = ownership.connectionFactory().options();
     this.lock = lock;
     this.cache = cache;
-    this.jobs = new JobQueue(options);
+    this.jobs =
+        new JobQueue(
+            new JobQueue.Limits(options.groupRows(), options.groupBytes(), options.pendingBytes()));
     this.receiptDispatcher = new ReceiptDispatcher();
     this.readerPool = new ReaderPool(ownership.connectionFactory());
     this.healthTracker = new StoreHealthTracker(session.durability(), session.counters());
@@ -203,30 +202,12 @@ final class JdbcEngine implements AutoCloseable {
         connectionFactory.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
     IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);
     return Optional.of(
-        new JdbcStoreIntake(this::submit, rows, new IntakeNotifier(rows, connectionFactory)));
+        new JdbcStoreIntake(watchdog::submit, rows, new IntakeNotifier(rows, connectionFactory)));
   }
 
   /** See {@link io.escrowmq.spi.storage.Storage#write}. */
   CompletionStage<WriteReceipt> write(WriteBatch batch, Durability durability) {
-    return submit(() -> PreparedBatch.of(batch, durability));
-  }
-
-  /**
-   * Prepares a batch and queues it for the writer. A rejection of either step fails the returned
-   * stage.
-   */
-  private CompletionStage<WriteReceipt> submit(Supplier<PreparedBatch> preparation) {
-    CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
-    try {
-      PreparedBatch batch = preparation.get();
-      if (healthTracker.isDown() && !jobs.isClosed()) {
-        throw SqlFailure.notWritten(healthTracker.reason());
-      }
-      jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
-    } catch (StorageException refused) {
-      receipt.completeExceptionally(refused);
-    }
-    return receipt;
+    return watchdog.submit(() -> PreparedBatch.of(batch, durability));
   }
 
   @Override

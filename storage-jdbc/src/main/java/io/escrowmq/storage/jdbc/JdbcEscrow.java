@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.rows.RecordAssembler;
+import io.escrowmq.database.store.writing.DueTimeLowerBounds;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
@@ -9,11 +11,9 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.database.SqlReads;
-import io.escrowmq.storage.jdbc.rows.RecordAssembler;
-import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
-import io.escrowmq.storage.jdbc.writing.HeldRow;
+import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
+import io.escrowmq.storage.jdbc.writing.HoldRowMapper;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -36,14 +36,14 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
     return readers.read(handle ->
         handle
             .select(
-                ENTRY.replace("queue_id", "queue_id, " + RecordAssembler.COLUMNS)
+                ENTRY.replace("queue_id", "queue_id, " + MessageRowMapper.COLUMNS)
                     + "where hold_id = ?",
                 readers.id(id))
             .map((row, _) -> {
-              HoldEntry entry = HeldRow.entry(row, cache.queueHeadCache());
+              HoldEntry entry = HoldRowMapper.entry(row, cache.queueHeadCache());
               return new HeldMessage(
                   entry,
-                  new RecordAssembler().read(row, 7, entry.queue(), RecordAssembler.Stamp.NONE));
+                  new MessageRowMapper().read(row, 7, entry.queue(), RecordAssembler.Stamp.NONE));
             })
             .findFirst());
   }
@@ -68,7 +68,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
                     "select state, queue_offset, position, decided_ms from mq_decision"
                         + " where hold_id = ?",
                     readers.id(id))
-                .map((row, _) -> StoredDecisions.read(row))
+                .map((row, _) -> HoldRowMapper.decision(row))
                 .findFirst())
         .map(cache.decisions()::unlessExpired)
         .orElse(HoldStatus.UNKNOWN);
@@ -158,7 +158,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
                     "%" + key.replaceAll("[!%_]", "!$0") + "%")
                 .map((row, _) ->
                     List.of(row.getString("message_keys").split(" ")).contains(key)
-                        ? Optional.of(HeldRow.entry(row, cache.queueHeadCache()))
+                        ? Optional.of(HoldRowMapper.entry(row, cache.queueHeadCache()))
                         : Optional.<HoldEntry>empty())
                 .list());
     return new Matches(found.stream().flatMap(Optional::stream).toList(), last);
@@ -172,7 +172,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
         cache.decisions().sinceMs(),
         after,
         limit,
-        (row, _) -> new DecidedHold(HoldIdCodec.read(row, "hold_id"), StoredDecisions.read(row)));
+        (row, _) -> new DecidedHold(HoldIdCodec.read(row, "hold_id"), HoldRowMapper.decision(row)));
   }
 
   /**
@@ -206,6 +206,6 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
   }
 
   private HoldEntry entry(ResultSet row, StatementContext context) throws SQLException {
-    return HeldRow.entry(row, cache.queueHeadCache());
+    return HoldRowMapper.entry(row, cache.queueHeadCache());
   }
 }

@@ -1,33 +1,25 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.spi.storage.AppendListener;
+import io.escrowmq.database.store.CachingLog;
+import io.escrowmq.database.store.rows.QueueHead;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.ReceiptDispatcher;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.MessageLog;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.storage.jdbc.buckets.BucketFinder;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.SqlReads;
-import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.storage.jdbc.rows.RecordAssembler;
-import io.escrowmq.storage.jdbc.rows.RecordAssembler.Stamp;
+import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
-import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jdbi.v3.core.statement.Query;
 
@@ -35,11 +27,9 @@ import org.jdbi.v3.core.statement.Query;
  * Reads visible messages. Queue bounds and the newest messages come from memory, older messages
  * from the database. Safe on virtual threads.
  */
-final class JdbcLog implements MessageLog {
+final class JdbcLog extends CachingLog {
 
   private static final int MAX_READ_BYTES = 32 << 20;
-  private static final int MAX_ATTEMPTS = 5_000;
-  private static final long RACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** Bodies of up to this many bytes are always fetched with their rows. */
   private static final int SMALL_BYTES = 4096;
@@ -50,120 +40,60 @@ final class JdbcLog implements MessageLog {
    */
   private static final String PAGE =
       "select queue_offset, position, store_ms, "
-          + RecordAssembler.COLUMNS.replaceFirst(
+          + MessageRowMapper.COLUMNS.replaceFirst(
               ", body$", ", case when size_bytes <= ? then body end as body")
           + " from %s where queue_id = ? and queue_offset >= ? and queue_offset < ?%s"
           + " order by queue_offset fetch first ? rows only";
 
   private static final String AT =
-      "select " + RecordAssembler.STAMPED + " from mq_message m where m.position = ?";
+      "select " + MessageRowMapper.STAMPED + " from mq_message m where m.position = ?";
   private static final String STORE_TIME =
       "select store_ms from mq_message where queue_id = ? and queue_offset = ?";
 
   private final SqlReads readers;
   private final QueueHeadCache queueHeadCache;
-  private final TailCache tail;
-  private final ReceiptDispatcher receiptDispatcher;
   private final BucketFinder finder;
-  private final Supplier<StorageHealth> health;
 
   JdbcLog(
       SqlReads readers,
       OwnerCache cache,
       ReceiptDispatcher receiptDispatcher,
       Supplier<StorageHealth> health) {
+    super(cache.queueHeadCache(), cache.tail(), receiptDispatcher, health);
     this.readers = readers;
-    this.health = health;
     this.queueHeadCache = cache.queueHeadCache();
-    this.tail = cache.tail();
-    this.receiptDispatcher = receiptDispatcher;
     this.finder = new BucketFinder(cache.bucketRegistry());
   }
 
   @Override
-  public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      readers.checkOpen();
-      QueueHead head = queueHeadCache.find(queue);
-      if (head == null) {
-        return MessageBatch.owned(List.of(), QueueBounds.EMPTY);
-      }
-      QueueBounds bounds = new QueueBounds(head.min(), head.next());
-      if (fromOffset < bounds.min() || fromOffset >= bounds.max()) {
-        return MessageBatch.owned(List.of(), bounds);
-      }
-      List<Message> recent = tail.read(queue, fromOffset, bounds.max(), limits);
-      if (!recent.isEmpty()) {
-        return MessageBatch.owned(recent, bounds);
-      }
-      List<Message> messages = read(queue, head, fromOffset, limits);
-      if (!messages.isEmpty() && messages.getFirst().queueOffset() == fromOffset) {
-        return MessageBatch.owned(messages, bounds);
-      }
-      StorageHealth current = health.get();
-      if (current.state() == StorageHealth.State.DOWN) {
-        // Fail instead of retrying while the store is down: the database may have lost the message,
-        // and no writer is about to publish new bounds.
-        throw StorageException.retriable(current.reason(), current.remedy());
-      }
-      // The queue was trimmed concurrently, and the new bounds are about to be published.
-      LockSupport.parkNanos(RACE_NS);
-    }
-    throw new StorageException.Corrupt(
-        "the database has no message at offset " + fromOffset + " of queue " + queue);
-  }
-
-  @Override
-  public QueueBounds bounds(QueueId queue) {
+  protected void checkOpen() {
     readers.checkOpen();
-    return queueHeadCache.bounds(queue);
   }
 
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
     readers.checkOpen();
     QueueHead head = queueHeadCache.find(queue);
+    // A message that was deleted during the search counts as older than the requested time.
     return head == null
         ? 0
-        : readers.read(handle -> {
-          long low = head.min();
-          long high = head.next();
-          while (low < high) {
-            long middle = (low + high) >>> 1;
-            // A message that was deleted during the search counts as older than the requested time.
-            boolean older =
-                handle
-                    .select(STORE_TIME, head.id(), middle)
-                    .map((row, _) -> row.getLong(1) < timeMs)
-                    .findFirst()
-                    .orElse(true);
-            if (older) {
-              low = middle + 1;
-            } else {
-              high = middle;
-            }
-          }
-          return low;
-        });
+        : readers.read(handle ->
+            firstNotOlder(
+                head,
+                offset ->
+                    handle
+                        .select(STORE_TIME, head.id(), offset)
+                        .map((row, _) -> row.getLong(1) < timeMs)
+                        .findFirst()
+                        .orElse(true)));
   }
 
   @Override
   public Optional<Message> at(long position) {
     return readers
         .read(handle ->
-            handle.select(AT, position).map(RecordAssembler.stamped(queueHeadCache)).findFirst())
+            handle.select(AT, position).map(MessageRowMapper.stamped(queueHeadCache)).findFirst())
         .filter(message -> !queueHeadCache.isTrimmed(message));
-  }
-
-  @Override
-  public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    readers.checkOpen();
-    return queueHeadCache.begun(after, limit);
-  }
-
-  @Override
-  public Registration onAppend(AppendListener listener) {
-    return receiptDispatcher.add(listener);
   }
 
   /**
@@ -171,7 +101,8 @@ final class JdbcLog implements MessageLog {
    * bucket (table partition), that bucket is queried first, and the later buckets only if it has no
    * result.
    */
-  private List<Message> read(QueueId queue, QueueHead head, long from, ReadLimits limits) {
+  @Override
+  protected List<Message> readStored(QueueId queue, QueueHead head, long from, ReadLimits limits) {
     Optional<JdbcBucket> bucket = finder.of(queue, from);
     if (bucket.isPresent()) {
       String one = PAGE.formatted(bucket.get().messages(), "");
@@ -247,7 +178,7 @@ final class JdbcLog implements MessageLog {
     }
 
     private List<Message> collect(ResultSet row, int maxBodyBytes) throws SQLException {
-      RecordAssembler recordAssembler = new RecordAssembler();
+      MessageRowMapper mapper = new MessageRowMapper();
       long bytes = 0;
       while (row.next()) {
         int size = row.getInt(4);
@@ -259,7 +190,7 @@ final class JdbcLog implements MessageLog {
           largeBytes = size;
           return messages;
         }
-        messages.add(recordAssembler.read(row, 4, queue, Stamp.read(row, 1)));
+        messages.add(mapper.read(row, 4, queue, MessageRowMapper.stamp(row, 1)));
       }
       return messages;
     }

@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.StoreStatistics;
+import io.escrowmq.database.store.writing.JobQueue;
+import io.escrowmq.database.store.writing.StoreHealthTracker;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -9,13 +12,9 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
-import io.escrowmq.storage.jdbc.rows.RecordAssembler;
+import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
-import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.StoreCounters;
-import io.escrowmq.storage.jdbc.writing.StoreHealthTracker;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +33,7 @@ record JdbcMaintenance(
   private static final int PAGE = 256;
   private static final String MESSAGES =
       "select "
-          + RecordAssembler.STAMPED
+          + MessageRowMapper.STAMPED
           + " from mq_message m where m.position > ? order by m.position fetch first ? rows only";
 
   @Override
@@ -87,18 +86,8 @@ record JdbcMaintenance(
 
   @Override
   public Map<String, Long> statistics() {
-    StoreCounters counters = healthTracker.counters();
-    Map<String, Long> statistics = new HashMap<>();
-    statistics.put("visible-messages", counters.visibleMessages);
-    statistics.put("visible-bytes", counters.visibleBytes);
-    statistics.put("used-bytes", counters.visibleBytes);
-    statistics.put("holds", counters.holds);
-    statistics.put("queues", (long) cache.queueHeadCache().size());
-    statistics.put("groups-written", counters.lastGroup);
-    statistics.put("pending-bytes", jobs.pendingBytes());
-    statistics.put("tail-cache-bytes", cache.tail().bytes());
-    statistics.put("tail-cache-hits-total", cache.tail().hits());
-    statistics.put("tail-cache-misses-total", cache.tail().misses());
+    Map<String, Long> statistics =
+        StoreStatistics.of(healthTracker.counters(), cache.queueHeadCache(), cache.tail(), jobs);
     statistics.put("buckets", (long) cache.bucketRegistry().all().size());
     return statistics;
   }
@@ -111,7 +100,7 @@ record JdbcMaintenance(
   private record ChecksumResult(long position, long bytes, boolean intact) {}
 
   private List<ChecksumResult> page(long after) {
-    RowMapper<Message> stamped = RecordAssembler.stamped(cache.queueHeadCache());
+    RowMapper<Message> stamped = MessageRowMapper.stamped(cache.queueHeadCache());
     return readerPool.read(handle ->
         handle
             .select(MESSAGES, after, PAGE)

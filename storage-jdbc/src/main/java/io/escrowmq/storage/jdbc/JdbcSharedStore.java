@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.ShardCountCheck;
+import io.escrowmq.database.store.history.ShardObserver;
+import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ShardLeases;
 import io.escrowmq.spi.storage.SharedStore;
@@ -19,8 +22,6 @@ import io.escrowmq.storage.jdbc.database.SchemaNames;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.history.ShardObserver;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A database that several servers share. The tables of leases and servers are in the schema that
@@ -41,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister {
 
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcSharedStore.class);
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SETUP_LOCK_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
@@ -83,7 +81,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     this.shared = new ReaderPool(connectionFactory);
     this.observer =
         new ShardObserver(
-            shared, shard -> connectionFactory.quoted(SchemaNames.ofShard(schema, shard)));
+            new JdbcCommitReader(
+                shared, shard -> connectionFactory.quoted(SchemaNames.ofShard(schema, shard))));
     this.takeoverAfterNs = context.time().nanos();
   }
 
@@ -143,37 +142,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  /**
-   * Checks the configured number of shards. Shards are never removed, so a number below the
-   * database's shard count is refused as a mistake.
-   */
-  private void checkShardCount(int known, int configured) {
-    String others = String.join(", ", servers().stream().map(ServerState::name).toList());
-    if (known > configured) {
-      throw StorageException.refused(
-          "escrowmq.cluster.shards is %s on this server, and the store has %s%s"
-              .formatted(
-                  configured,
-                  known,
-                  others.isEmpty() ? "" : ", as configured on its servers: " + others),
-          "Set escrowmq.cluster.shards="
-              + known
-              + ". The number of shards can be increased, but never reduced.");
-    }
-    if (known > 0 && known < configured) {
-      LOG.warn(
-          "the store has {} shards from now on, and had {}. Set escrowmq.cluster.shards={} on its"
-              + " other servers too: {}",
-          configured,
-          known,
-          configured,
-          others.isEmpty() ? "none is running" : others);
-    }
-  }
-
   private void prepare(Handle handle, int shards) throws SQLException {
     int known = shards().size();
-    checkShardCount(known, shards);
+    ShardCountCheck.check(known, shards, this);
     for (int shard = 0; shard < shards; shard++) {
       String name = SchemaNames.ofShard(schema, shard);
       if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {

@@ -1,5 +1,10 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.DueTimeLowerBounds;
+import io.escrowmq.database.store.writing.ReceiptDispatcher;
+import io.escrowmq.database.store.writing.StoredDecisions;
+import io.escrowmq.database.store.writing.TailCache;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Snapshots;
@@ -9,13 +14,8 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SnapshotReads;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.QueueHeadLoader;
-import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
-import io.escrowmq.storage.jdbc.writing.StoredDecisions;
-import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.util.function.Function;
 
 /**

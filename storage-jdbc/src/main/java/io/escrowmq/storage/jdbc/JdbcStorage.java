@@ -1,5 +1,7 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.history.CommitMark;
+import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeScope;
@@ -12,8 +14,6 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.history.CommitMark;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.database.store.KeyRanges;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
@@ -7,7 +8,6 @@ import io.escrowmq.storage.jdbc.database.SqlReads;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,7 @@ final class JdbcTables implements Tables {
       where += "and row_key > ? ";
       values.add(after.get().toArray());
     }
-    Optional<Bytes> end = successor(prefix);
+    Optional<Bytes> end = KeyRanges.successor(prefix);
     if (end.isPresent()) {
       where += "and row_key < ? ";
       values.add(end.get().toArray());
@@ -106,18 +106,6 @@ final class JdbcTables implements Tables {
 
   private List<String> nameAfter(String table) {
     return readers.read(handle -> handle.select(nextName, table).mapTo(String.class).list());
-  }
-
-  /** Returns the first key after all keys with the prefix; empty if there is none. */
-  private static Optional<Bytes> successor(Bytes prefix) {
-    byte[] bytes = prefix.toArray();
-    for (int i = bytes.length - 1; i >= 0; i--) {
-      if (bytes[i] != (byte) 0xFF) {
-        bytes[i]++;
-        return Optional.of(Bytes.wrap(Arrays.copyOf(bytes, i + 1)));
-      }
-    }
-    return Optional.empty();
   }
 
   private static TableRow row(ResultSet row, StatementContext context) throws SQLException {

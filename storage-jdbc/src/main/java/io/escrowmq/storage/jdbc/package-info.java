@@ -23,10 +23,10 @@
  * While an old snapshot is open, the database retains every old row version, so such updates and
  * scans would get steadily slower.
  *
- * <p>Each package depends only on those named before it: {@code rows}, {@code database} (where a
- * {@code SqlDialect} holds the differences between databases), {@code buckets}, then {@code
- * writing} and {@code intake}, then this one. The tables are described in {@code
- * docs/formats/jdbc.md}.
+ * <p>The classes that need no JDBC are in the module {@code database-store}. Each package here
+ * depends only on those named before it: {@code rows}, {@code database} (where a {@code SqlDialect}
+ * holds the differences between databases), {@code buckets}, then {@code writing} and {@code
+ * intake}, then this one. The tables are described in {@code docs/formats/jdbc.md}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc;

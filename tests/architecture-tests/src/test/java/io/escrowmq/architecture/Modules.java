@@ -38,7 +38,8 @@ final class Modules {
           Map.entry("rocksdb.files", Set.of("spi.storage")),
           Map.entry("storage.commitlog", Set.of("spi.storage", "rocksdb.files")),
           Map.entry("storage.rocksdb", Set.of("spi.storage", "rocksdb.files")),
-          Map.entry("storage.jdbc", Set.of("codec", "spi.storage")),
+          Map.entry("database.store", Set.of("codec", "spi.storage")),
+          Map.entry("storage.jdbc", Set.of("codec", "database.store", "spi.storage")),
           Map.entry(
               "storage.raft", Set.of("codec", "certificates", "spi.storage", "storage.commitlog")),
           Map.entry("tx", Set.of("codec", "spi.protocol", "spi.storage")),
@@ -208,7 +209,7 @@ final class Modules {
                   "broker",
                   "job.protocol",
                   "job.worker",
-                  "storage.jdbc",
+                  "database.store",
                   "tx",
                   "http.api",
                   "protocol.remoting",

@@ -2,6 +2,7 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
+import java.net.URL;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

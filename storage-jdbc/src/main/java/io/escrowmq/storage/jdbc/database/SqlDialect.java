@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.database.store.writing.CommitDurability;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
@@ -180,4 +181,10 @@ public sealed interface SqlDialect
 
   /** Returns the reason why the database may lose commits, if there is one. */
   Optional<String> durabilityWarning(Handle handle);
+
+  /** Queries the durability of commits. The connection must not be in a transaction. */
+  default CommitDurability durability(Handle writer) throws SQLException {
+    return new CommitDurability(
+        survives(writer, false), survives(writer, true), durabilityWarning(writer));
+  }
 }

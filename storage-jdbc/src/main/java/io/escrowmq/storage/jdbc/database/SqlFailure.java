@@ -1,12 +1,12 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.database.store.writing.WriteFailures;
 import io.escrowmq.spi.storage.StorageException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
-import java.time.Duration;
 import java.util.Set;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +99,6 @@ public enum SqlFailure {
    * an operation.
    */
   private static final Set<Integer> MISSING_PRIVILEGE_CODES = Set.of(1044, 1142, 1143, 1227);
-
-  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   /**
    * Returns the driver's exception, which has the SQLSTATE, without Jdbi's wrappers. A failure that
@@ -220,38 +218,6 @@ public enum SqlFailure {
     return failure.getSQLState() == null ? "" : failure.getSQLState();
   }
 
-  /** Returns the exception for a write that certainly did not happen. */
-  public static StorageException.Overloaded notWritten(String reason) {
-    return withoutStack(
-        new StorageException.Overloaded("nothing was written: " + reason, RETRY_AFTER));
-  }
-
-  /** Like {@link #notWritten}, for a batch that failed while the database accepts others. */
-  public static StorageException.Overloaded batchNotWritten(String reason) {
-    return withoutStack(
-        new StorageException.Overloaded("nothing was written: " + reason, RETRY_AFTER, true));
-  }
-
-  /** Returns the exception for a write that was sent to the database and got no response. */
-  public static StorageException.Unavailable unanswered(Duration waited) {
-    return withoutStack(
-        StorageException.retriable(
-            "the database did not answer within "
-                + waited.toMillis()
-                + " ms, so the outcome of this write is not known",
-            "Check the database's load (pg_stat_activity, its disk); the engine recovers"
-                + " automatically."));
-  }
-
-  /**
-   * Removes the stack trace. An unavailable database is not a defect in the code, so one log line
-   * is enough.
-   */
-  private static <T extends StorageException> T withoutStack(T outage) {
-    outage.setStackTrace(new StackTraceElement[0]);
-    return outage;
-  }
-
   /** Returns the exception for a failed read, or for a write whose outcome is unknown. */
   public static StorageException.Unavailable unavailable(String description, Throwable thrown) {
     Throwable cause = withoutJdbi(thrown);
@@ -264,7 +230,7 @@ public enum SqlFailure {
                 + " reconnects automatically.";
     if (cause instanceof SQLException failure && of(failure) == LOST) {
       LOG.debug("the database is unavailable", failure);
-      return withoutStack(StorageException.retriable(message, remedy));
+      return WriteFailures.withoutStack(StorageException.retriable(message, remedy));
     }
     return StorageException.retriable(message, remedy, cause);
   }

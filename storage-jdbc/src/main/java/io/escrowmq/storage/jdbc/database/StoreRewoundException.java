@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.database.store.writing.StoreHealthTracker;
 import java.sql.SQLException;
 
 /**
@@ -19,10 +20,7 @@ public final class StoreRewoundException extends SQLException {
    *     false if the tables were replaced under the running server, and may still be incomplete
    */
   public StoreRewoundException(boolean recorded) {
-    super(
-        recorded
-            ? "the database has gone back in time and lacks acknowledged writes"
-            : "the tables were replaced by older ones, which lack acknowledged writes");
+    super(StoreHealthTracker.describeRewind(recorded));
     this.recorded = recorded;
   }
 

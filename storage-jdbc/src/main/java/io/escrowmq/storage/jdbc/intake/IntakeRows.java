@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.intake;
 
+import io.escrowmq.database.store.rows.JsonProperties;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.IntakeScope;
@@ -11,7 +12,6 @@ import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
-import io.escrowmq.storage.jdbc.rows.JsonProperties;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;

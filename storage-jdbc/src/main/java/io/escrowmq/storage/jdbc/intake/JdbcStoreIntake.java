@@ -1,12 +1,12 @@
 package io.escrowmq.storage.jdbc.intake;
 
+import io.escrowmq.database.store.rows.IntakeRowsToDelete;
+import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.storage.jdbc.rows.IntakeRowsToDelete;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;

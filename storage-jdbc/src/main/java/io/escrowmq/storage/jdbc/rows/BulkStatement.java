@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.rows;
 
+import io.escrowmq.database.store.rows.MessageRow;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 /**
- * Messages, holds and queue heads as rows: their columns, the bulk statements that send them, and
- * the exact reconstruction of a stored message. Start at {@code MessageRow}.
+ * The bulk statements that send rows to the database, and the reading of messages from result sets.
+ * Start at {@code BulkStatement}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.rows;

@@ -1,13 +1,15 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.IdState;
+import io.escrowmq.database.store.writing.GroupOverlay.Visible;
+import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.storage.jdbc.buckets.BucketLimits;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

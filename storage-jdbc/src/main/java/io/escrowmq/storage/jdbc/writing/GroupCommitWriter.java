@@ -1,5 +1,13 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.JobQueue;
+import io.escrowmq.database.store.writing.PreparedGroup;
+import io.escrowmq.database.store.writing.ReceiptDispatcher;
+import io.escrowmq.database.store.writing.StoreHealthTracker;
+import io.escrowmq.database.store.writing.WriteDeadlineWatchdog;
+import io.escrowmq.database.store.writing.WriteFailures;
+import io.escrowmq.database.store.writing.WriterJob;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
@@ -7,7 +15,7 @@ import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
-import io.escrowmq.storage.jdbc.writing.WriterSession.PreparedGroup;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +144,7 @@ public final class GroupCommitWriter implements Runnable {
       ping();
       return;
     }
-    if (group.getFirst() instanceof WriterJob.MaintenanceJob maintenance) {
+    if (group.getFirst() instanceof MaintenanceJob maintenance) {
       runMaintenance(maintenance);
       return;
     }
@@ -171,7 +179,7 @@ public final class GroupCommitWriter implements Runnable {
       return;
     }
     if (open == null) {
-      fail(group, SqlFailure.notWritten(healthTracker.reason()));
+      fail(group, WriteFailures.notWritten(healthTracker.reason()));
       return;
     }
     long startNs = stalls.start();
@@ -205,22 +213,13 @@ public final class GroupCommitWriter implements Runnable {
   private void finish(PreparedGroup preparedGroup) {
     GroupOverlay committed = preparedGroup.overlay();
     if (preparedGroup.changes()) {
-      cache.tail().keep(committed);
-      committed.ids.values().forEach(this::lowerDueTimeBound);
-      cache.queueHeadCache().publish(committed.headsAfter());
+      committed.publish(cache.tail(), cache.dueTimeLowerBounds());
     }
     if (preparedGroup.significant()) {
       ownership.rewindDetector().committed(committed.counters.mark());
     }
     healthTracker.written(committed.counters);
     receiptDispatcher.complete(preparedGroup);
-  }
-
-  private void lowerDueTimeBound(GroupOverlay.IdState id) {
-    HeldRow held = id.held;
-    if (held != null) {
-      cache.dueTimeLowerBounds().lower(held.entry().kind(), held.entry().wakeAtMs());
-    }
   }
 
   /** Handles a group that was not committed: retries it, splits it, or fails it. */
@@ -235,7 +234,7 @@ public final class GroupCommitWriter implements Runnable {
         if (attempt < MAX_ATTEMPTS || SerializationRetrier.pauseIfRetriable(failure, attempt)) {
           write(group, attempt + 1);
         } else {
-          fail(group, SqlFailure.notWritten(SqlFailure.firstLine(failure)));
+          fail(group, WriteFailures.notWritten(SqlFailure.firstLine(failure)));
         }
       }
       case LOST -> {
@@ -244,7 +243,7 @@ public final class GroupCommitWriter implements Runnable {
         if (attempt < MAX_ATTEMPTS && reconnect()) {
           write(group, attempt + 1);
         } else {
-          fail(group, SqlFailure.notWritten(healthTracker.reason()));
+          fail(group, WriteFailures.notWritten(healthTracker.reason()));
         }
       }
       case FULL -> {
@@ -258,7 +257,7 @@ public final class GroupCommitWriter implements Runnable {
         if (probe()) {
           split(group, failure);
         } else {
-          fail(group, SqlFailure.notWritten(healthTracker.reason()));
+          fail(group, WriteFailures.notWritten(healthTracker.reason()));
         }
       }
       case REFUSED -> split(group, failure);
@@ -301,8 +300,8 @@ public final class GroupCommitWriter implements Runnable {
     fail(
         group,
         SqlFailure.isMissingPrivilege(failure)
-            ? SqlFailure.notWritten(reason)
-            : SqlFailure.batchNotWritten(reason));
+            ? WriteFailures.notWritten(reason)
+            : WriteFailures.batchNotWritten(reason));
   }
 
   /**
@@ -335,10 +334,10 @@ public final class GroupCommitWriter implements Runnable {
     }
   }
 
-  private void runMaintenance(WriterJob.MaintenanceJob maintenance) {
+  private void runMaintenance(MaintenanceJob maintenance) {
     WriterSession open = session;
     if (open == null) {
-      maintenance.fail(SqlFailure.notWritten(healthTracker.reason()));
+      maintenance.fail(WriteFailures.notWritten(healthTracker.reason()));
       return;
     }
     try {
@@ -377,22 +376,31 @@ public final class GroupCommitWriter implements Runnable {
       healthTracker.up(opened.durability());
       return true;
     } catch (StoreRewoundException e) {
-      healthTracker.rewound(e);
+      healthTracker.rewound(e.isRecorded());
       return false;
     } catch (SQLException | JdbiException e) {
       ownership.connectFailed(e);
       if (ownership.isReplaced()) {
-        healthTracker.replaced(e);
+        healthTracker.replaced(SqlFailure.firstLine(e));
       } else {
-        healthTracker.down(e);
+        reportDown(e);
       }
       return false;
     }
   }
 
   private void onConnectionLost(Exception reason) {
-    healthTracker.down(reason);
+    reportDown(reason);
     dropSession(reason);
+  }
+
+  private void reportDown(Exception reason) {
+    healthTracker.down(
+        SqlFailure.firstLine(reason),
+        reason instanceof StoreTakenOverException
+            ? StoreHealthTracker.TAKEN_OVER_REMEDY
+            : "Check that the database is up and reachable with the configured URL, and accepts"
+                + " writes; the engine reconnects automatically.");
   }
 
   private void dropSession(Exception reason) {

@@ -1,5 +1,14 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.MessageRow;
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.Head;
+import io.escrowmq.database.store.writing.GroupOverlay.IdState;
+import io.escrowmq.database.store.writing.GroupOverlay.RowKey;
+import io.escrowmq.database.store.writing.GroupOverlay.RowState;
+import io.escrowmq.database.store.writing.GroupOverlay.Visible;
+import io.escrowmq.database.store.writing.HeldRow;
+import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -7,12 +16,6 @@ import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import io.escrowmq.storage.jdbc.rows.MessageRow;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

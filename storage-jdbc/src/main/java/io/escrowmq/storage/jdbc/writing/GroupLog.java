@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;

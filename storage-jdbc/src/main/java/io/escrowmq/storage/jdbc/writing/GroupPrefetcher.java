@@ -1,5 +1,13 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.IndexHash;
+import io.escrowmq.database.store.rows.PropertiesJson;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.IdState;
+import io.escrowmq.database.store.writing.GroupOverlay.RowKey;
+import io.escrowmq.database.store.writing.GroupOverlay.RowState;
+import io.escrowmq.database.store.writing.HeldRow;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -9,12 +17,6 @@ import io.escrowmq.spi.storage.TableOwnership;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
-import io.escrowmq.storage.jdbc.rows.IndexHash;
-import io.escrowmq.storage.jdbc.rows.PropertiesJson;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -64,7 +66,8 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
   private void readIds(GroupOverlay overlay, Set<HoldId> ids) {
     UUID[] uuids = ids.stream().map(HoldIdCodec::uuid).toArray(UUID[]::new);
     Map<HoldId, HeldRow> held = byId(HOLDS, uuids, (row, _) -> held(row));
-    Map<HoldId, HoldStatus> decided = byId(DECISIONS, uuids, (row, _) -> StoredDecisions.read(row));
+    Map<HoldId, HoldStatus> decided =
+        byId(DECISIONS, uuids, (row, _) -> HoldRowMapper.decision(row));
     for (HoldId id : ids) {
       HoldStatus decision = decided.getOrDefault(id, HoldStatus.UNKNOWN);
       overlay.ids.put(id, new IdState(held.get(id), decision));
@@ -80,7 +83,7 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
   }
 
   private HeldRow held(ResultSet row) throws SQLException {
-    HoldEntry entry = HeldRow.entry(row, queueHeadCache);
+    HoldEntry entry = HoldRowMapper.entry(row, queueHeadCache);
     String properties = row.getString("properties");
     return new HeldRow(
         entry,

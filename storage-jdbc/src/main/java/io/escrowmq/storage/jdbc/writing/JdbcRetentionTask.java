@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.JobQueue;
+import io.escrowmq.database.store.writing.StoreCounters;
+import io.escrowmq.database.store.writing.StoreHealthTracker;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageException;
@@ -104,15 +107,18 @@ public final class JdbcRetentionTask {
    */
   private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
     Map<Integer, Long> planned = new HashMap<>();
-    jobs.run(session -> {
-      planned.putAll(retentionDeleter.planPage(session, cutoffs));
-      return false;
-    });
+    MaintenanceJob.run(
+        jobs,
+        session -> {
+          planned.putAll(retentionDeleter.planPage(session, cutoffs));
+          return false;
+        });
     if (planned.isEmpty()) {
       return false;
     }
     Map<Integer, Long> permitted = deletableBelow(planned);
-    return jobs.run(session -> retentionDeleter.deleteMessages(session, cutoffs, permitted))
+    return MaintenanceJob.run(
+            jobs, session -> retentionDeleter.deleteMessages(session, cutoffs, permitted))
         && permitted.equals(planned);
   }
 
@@ -122,10 +128,10 @@ public final class JdbcRetentionTask {
   }
 
   /** Runs one job for each page, so that the writer can commit sends in between. */
-  private void runPages(WriterJob.Work page) {
+  private void runPages(MaintenanceJob.Work page) {
     boolean more = true;
     while (more) {
-      more = jobs.run(page);
+      more = MaintenanceJob.run(jobs, page);
     }
   }
 
@@ -146,10 +152,12 @@ public final class JdbcRetentionTask {
     }
     stopAutovacuum(summary.bucket());
     AtomicReference<Optional<SQLException>> refusal = new AtomicReference<>(Optional.empty());
-    jobs.run(session -> {
-      refusal.set(retentionDeleter.drop(session, summary));
-      return false;
-    });
+    MaintenanceJob.run(
+        jobs,
+        session -> {
+          refusal.set(retentionDeleter.drop(session, summary));
+          return false;
+        });
     refusal.get().ifPresent(reason -> warnNotDropped(summary.bucket(), reason));
     return refusal.get().isEmpty();
   }

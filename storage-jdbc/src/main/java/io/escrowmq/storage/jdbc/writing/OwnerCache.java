@@ -1,7 +1,10 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.DueTimeLowerBounds;
+import io.escrowmq.database.store.writing.StoredDecisions;
+import io.escrowmq.database.store.writing.TailCache;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 
 /**
  * The caches of the server that owns a store. No other server writes to the store, so the caches

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.StoreCounters;
 import java.sql.SQLException;
 
 /**

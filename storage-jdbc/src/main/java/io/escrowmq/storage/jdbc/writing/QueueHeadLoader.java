@@ -1,11 +1,11 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
-import io.escrowmq.storage.jdbc.rows.QueueHead;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.QueueHead;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.StoreCounters;
+import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -11,8 +15,6 @@ import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -195,7 +197,7 @@ public final class RetentionDeleter {
    * Returns a job that deletes one page of the rows that a trim has left in the queue, and reports
    * whether there are more.
    */
-  WriterJob.Work trimmedMessages(int queueId) {
+  MaintenanceJob.Work trimmedMessages(int queueId) {
     AtomicLong next = new AtomicLong();
     return session -> {
       long min =

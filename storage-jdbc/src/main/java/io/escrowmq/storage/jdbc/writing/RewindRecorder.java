@@ -1,10 +1,11 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
-import io.escrowmq.storage.jdbc.history.RewindDetector;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;

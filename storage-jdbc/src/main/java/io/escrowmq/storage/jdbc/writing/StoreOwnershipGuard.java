@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.history.CommitMark;
+import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
@@ -7,9 +10,6 @@ import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
-import io.escrowmq.storage.jdbc.history.CommitMark;
-import io.escrowmq.storage.jdbc.history.RewindDetector;
-import io.escrowmq.storage.jdbc.rows.QueueHead;
 import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
 import java.sql.SQLException;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.rows.PreparedBatch;
+import io.escrowmq.database.store.writing.StoredDecisions;
+import io.escrowmq.database.store.writing.WriterJob;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
@@ -7,7 +10,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,19 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.rows.IntakeRowsToDelete;
+import io.escrowmq.database.store.rows.QueueHead;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.BatchResult;
+import io.escrowmq.database.store.writing.CommitDurability;
+import io.escrowmq.database.store.writing.GroupBatchEvaluator;
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.PreparedGroup;
+import io.escrowmq.database.store.writing.StoreCounters;
+import io.escrowmq.database.store.writing.StoredDecisions;
+import io.escrowmq.database.store.writing.WriterJob;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
-import io.escrowmq.storage.jdbc.database.CommitDurability;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
@@ -12,13 +21,9 @@ import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
-import io.escrowmq.storage.jdbc.history.RewindDetector;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
-import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,36 +75,6 @@ public final class WriterSession {
       BucketRotation rotation,
       CommitDurability durability) {}
 
-  /** The result of a batch. */
-  public sealed interface BatchResult {
-    /** The batch was evaluated, and either applied or rejected. */
-    record Receipt(WriteReceipt receipt) implements BatchResult {}
-
-    /**
-     * The batch was fenced: its receipt fails with an exception instead of reporting a rejection.
-     */
-    record Refusal(RuntimeException reason) implements BatchResult {}
-  }
-
-  /**
-   * A group that is ready to commit.
-   *
-   * @param overlay the group's changes
-   * @param results one result per job
-   * @param changes false if there is nothing to commit
-   * @param durable whether the commit must reach the disk
-   * @param significant whether the loss of this commit must be reported as data loss. False for a
-   *     non-durable commit that neither appends messages nor changes the number of holds, such as a
-   *     count of check-backs
-   */
-  public record PreparedGroup(
-      GroupOverlay overlay,
-      List<WriterJob.Write> group,
-      List<BatchResult> results,
-      boolean changes,
-      boolean durable,
-      boolean significant) {}
-
   /**
    * Connects, takes ownership of the store unless another server has it, and reads the heads and
    * counters. If the database has lost acknowledged commits, records the loss in the store.
@@ -121,7 +96,7 @@ public final class WriterSession {
       GroupLog groups = new GroupLog(handle, dialect);
       ownership.begin(handle, groups);
       dialect.prepareWriter(handle);
-      CommitDurability durability = CommitDurability.of(dialect, handle);
+      CommitDurability durability = dialect.durability(handle);
       // Keep auto-commit off and commit on the JDBC connection. Handle.begin() and commit() would
       // switch auto-commit twice per group, which costs two round trips on MariaDB. Without
       // begin(), Handle.commit() and rollback() do nothing.
@@ -255,25 +230,16 @@ public final class WriterSession {
       GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
     new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay);
-    GroupBatchEvaluator work = new GroupBatchEvaluator(overlay, clockMs, decisions);
-    List<BatchResult> results = new ArrayList<>(group.size());
-    boolean durable = false;
-    boolean changes = false;
-    for (WriterJob.Write job : group) {
-      durable |= job.batch().durable();
-      try {
-        WriteReceipt receipt = work.apply(job.batch());
-        changes |= receipt.applied();
-        if (receipt.applied() && job.batch().intakeRows().isPresent()) {
-          job.batch().intakeRows().get().delete(handle);
-        }
-        results.add(new BatchResult.Receipt(receipt));
-      } catch (StorageException.Fenced fenced) {
-        results.add(new BatchResult.Refusal(fenced));
+    PreparedGroup prepared = new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group);
+    for (int i = 0; i < group.size(); i++) {
+      Optional<IntakeRowsToDelete> intake = group.get(i).batch().intakeRows();
+      if (intake.isPresent()
+          && prepared.results().get(i) instanceof BatchResult.Receipt(var receipt)
+          && receipt.applied()) {
+        IntakeRowDeleter.delete(handle, intake.get().table(), intake.get().rows());
       }
     }
-    return new PreparedGroup(
-        overlay, group, results, changes, durable, changes && isSignificant(overlay, durable));
+    return prepared;
   }
 
   /**
@@ -317,10 +283,6 @@ public final class WriterSession {
       pipeline.flush();
       primary.verifyCommit(handle.getConnection());
     }
-  }
-
-  private boolean isSignificant(GroupOverlay overlay, boolean durable) {
-    return durable || !overlay.visible.isEmpty() || overlay.counters.holds != counters.holds;
   }
 
   public void commit(PreparedGroup preparedGroup) throws SQLException {
@@ -429,7 +391,7 @@ public final class WriterSession {
   }
 
   /** Runs work that ends its own transaction, and retries it after each serialization failure. */
-  public boolean withRetries(WriterJob.Work work) throws SQLException {
+  public boolean withRetries(MaintenanceJob.Work work) throws SQLException {
     return SerializationRetrier.withRetries(() -> {
       try {
         return work.run(this);

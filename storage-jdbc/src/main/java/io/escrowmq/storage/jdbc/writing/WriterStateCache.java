@@ -1,12 +1,15 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.IdState;
+import io.escrowmq.database.store.writing.GroupOverlay.RowKey;
+import io.escrowmq.database.store.writing.GroupOverlay.RowState;
+import io.escrowmq.database.store.writing.GroupReadSet;
+import io.escrowmq.database.store.writing.HeldRow;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableOwnership;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;

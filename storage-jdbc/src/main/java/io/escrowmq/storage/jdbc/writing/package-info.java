@@ -1,6 +1,6 @@
 /**
- * The single thread that modifies the store, from {@code JobQueue} to the commit, and the caches
- * that it maintains for readers. Start at {@code GroupCommitWriter}.
+ * The single thread that modifies the store, from the jobs of a {@code JobQueue} to their commit.
+ * Start at {@code GroupCommitWriter}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.writing;

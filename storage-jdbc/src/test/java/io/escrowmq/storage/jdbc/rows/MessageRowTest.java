@@ -3,6 +3,10 @@ package io.escrowmq.storage.jdbc.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.database.store.rows.JsonProperties;
+import io.escrowmq.database.store.rows.MessageRow;
+import io.escrowmq.database.store.rows.PropertiesJson;
+import io.escrowmq.database.store.rows.RecordAssembler;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -161,7 +165,7 @@ class MessageRowTest {
 
   /** Sends the columns through a database. */
   private Message readBack(@Nullable Object[] columns) throws SQLException {
-    List<String> names = List.of(RecordAssembler.COLUMNS.split(", "));
+    List<String> names = List.of(MessageRowMapper.COLUMNS.split(", "));
     String sql =
         names.stream()
             .map(name -> "cast(? as " + SQL_TYPES.get(typeOf(name)) + ")")
@@ -172,7 +176,7 @@ class MessageRowTest {
       }
       try (ResultSet row = statement.executeQuery()) {
         row.next();
-        return new RecordAssembler().read(row, 1, QUEUE, RecordAssembler.Stamp.NONE);
+        return new MessageRowMapper().read(row, 1, QUEUE, RecordAssembler.Stamp.NONE);
       }
     }
   }

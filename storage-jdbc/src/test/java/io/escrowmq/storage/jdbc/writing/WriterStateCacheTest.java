@@ -2,6 +2,13 @@ package io.escrowmq.storage.jdbc.writing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.database.store.rows.PreparedBatch;
+import io.escrowmq.database.store.rows.QueueHeadCache;
+import io.escrowmq.database.store.writing.GroupBatchEvaluator;
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.IdState;
+import io.escrowmq.database.store.writing.StoreCounters;
+import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
@@ -12,9 +19,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
-import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,7 @@ import static io.escrowmq.spi.storage.Mishap.POWER_CUT;
 import static io.escrowmq.spi.storage.Mishap.SERVER_KILL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.database.store.writing.CommitDurability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.storage.jdbc.PostgresServer;
 import java.nio.file.Path;
@@ -71,9 +72,9 @@ class CommitDurabilityIT {
     SqlDialect h2 = new H2Dialect();
     try (Handle memory = Jdbi.open("jdbc:h2:mem:promise");
         Handle file = Jdbi.open("jdbc:h2:file:" + directory.resolve("f"))) {
-      assertThat(CommitDurability.of(h2, memory).durable()).isEmpty();
-      assertThat(CommitDurability.of(h2, memory).written()).isEmpty();
-      assertThat(CommitDurability.of(h2, file).durable()).contains(SERVER_KILL);
+      assertThat(h2.durability(memory).durable()).isEmpty();
+      assertThat(h2.durability(memory).written()).isEmpty();
+      assertThat(h2.durability(file).durable()).contains(SERVER_KILL);
     }
   }
 
@@ -82,7 +83,7 @@ class CommitDurabilityIT {
     try (Handle handle = Jdbi.open(PostgresServer.urlFor(directory) + more)) {
       new PostgresDriver().overrideDefaults(handle.getConnection());
       dialect.prepareWriter(handle);
-      return CommitDurability.of(dialect, handle);
+      return dialect.durability(handle);
     }
   }
 

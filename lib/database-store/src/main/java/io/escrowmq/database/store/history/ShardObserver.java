@@ -1,0 +1,68 @@
+package io.escrowmq.database.store.history;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers the newest commit seen in each shard, including the shards of other servers. A server
+ * that takes a shard over then notices a database that has gone back in time, even if the shard's
+ * owner failed together with the database. Thread-safe.
+ */
+public final class ShardObserver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardObserver.class);
+
+  private final IntFunction<Optional<CommitMark>> newestCommit;
+  private final Map<Integer, CommitMark> marks = new ConcurrentHashMap<>();
+  private final AtomicBoolean reading = new AtomicBoolean();
+
+  /** Creates an observer with a function that reads the newest commit of a shard. */
+  public ShardObserver(IntFunction<Optional<CommitMark>> newestCommit) {
+    this.newestCommit = newestCommit;
+  }
+
+  /** Returns the latest commit that was seen in the shard. */
+  public CommitMark last(int shard) {
+    return marks.getOrDefault(shard, CommitMark.NONE);
+  }
+
+  /**
+   * Reads the newest commits of the shards in the background, because a read may wait for a paused
+   * writer, and the caller has leases to renew.
+   */
+  public void observeAsync(List<Integer> shards) {
+    if (!shards.isEmpty() && reading.compareAndSet(false, true)) {
+      Thread _ =
+          Thread.ofVirtual()
+              .name("database-shard-observer")
+              .start(() -> {
+                try {
+                  shards.forEach(this::observe);
+                } finally {
+                  reading.set(false);
+                }
+              });
+    }
+  }
+
+  /** Reads the newest commit of the shard. Blocks. */
+  public void observe(int shard) {
+    try {
+      newestCommit
+          .apply(shard)
+          .ifPresent(newest ->
+              marks.merge(shard, newest, (known, _) -> known.isLostIn(newest) ? known : newest));
+    } catch (StorageException e) {
+      // Log at debug level only, because the lease renewal already reports an unresponsive
+      // database.
+      LOG.debug("the newest commit of shard {} cannot be read", shard, e);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.escrowmq.database.store.writing;
+
+import io.escrowmq.database.store.rows.PreparedBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.concurrent.CompletableFuture;
+
+/** A task for the writer thread. Every job except a {@link Write} runs alone. */
+public interface WriterJob {
+
+  /** Returns the memory that the job occupies while it waits, in bytes. */
+  long bytes();
+
+  /** Notifies the caller that the job failed or that its outcome is unknown. */
+  void fail(RuntimeException reason);
+
+  /**
+   * A batch, which shares a transaction with other batches. It was accepted at the given monotonic
+   * time.
+   */
+  record Write(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt, long acceptedNs)
+      implements WriterJob {
+
+    /** Whether the receipt is already complete, so that the caller no longer waits. */
+    public boolean isCompleted() {
+      return receipt.isDone();
+    }
+
+    @Override
+    public long bytes() {
+      return batch.bytes();
+    }
+
+    @Override
+    public void fail(RuntimeException reason) {
+      receipt.completeExceptionally(reason);
+    }
+  }
+}
