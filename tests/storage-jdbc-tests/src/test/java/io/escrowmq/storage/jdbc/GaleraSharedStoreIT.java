@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Tag;
 
 /** Several servers on different nodes of a Galera cluster. */
 @Tag("mariadb")
-class GaleraSharedStoreIT extends SharedStoreContract {
+class GaleraSharedStoreIT extends JdbcSharedStoreContract {
 
   @Override
-  Map<String, String> options(int server) {
+  Map<String, String> databaseOptions(int server) {
     return DatabaseEngine.galera(server).options(directory);
   }
 

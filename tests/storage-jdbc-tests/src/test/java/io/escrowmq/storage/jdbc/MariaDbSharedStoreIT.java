@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Tag;
 
 /** Several servers on one MariaDB. */
 @Tag("mariadb")
-class MariaDbSharedStoreIT extends SharedStoreContract {
+class MariaDbSharedStoreIT extends JdbcSharedStoreContract {
 
   @Override
-  Map<String, String> options(int server) {
+  Map<String, String> databaseOptions(int server) {
     return DatabaseEngine.mariaDb().options(directory);
   }
 

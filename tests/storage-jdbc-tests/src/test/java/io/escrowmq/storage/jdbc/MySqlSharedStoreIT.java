@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Tag;
 
 /** Several servers on one MySQL. */
 @Tag("mysql")
-class MySqlSharedStoreIT extends SharedStoreContract {
+class MySqlSharedStoreIT extends JdbcSharedStoreContract {
 
   @Override
-  Map<String, String> options(int server) {
+  Map<String, String> databaseOptions(int server) {
     return DatabaseEngine.mySql().options(directory);
   }
 

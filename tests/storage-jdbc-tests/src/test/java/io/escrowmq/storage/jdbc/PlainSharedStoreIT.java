@@ -4,10 +4,10 @@ import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.util.Map;
 
 /** Several servers on a database without advisory locks. */
-class PlainSharedStoreIT extends SharedStoreContract {
+class PlainSharedStoreIT extends JdbcSharedStoreContract {
 
   @Override
-  Map<String, String> options(int server) {
+  Map<String, String> databaseOptions(int server) {
     return DatabaseEngine.plain().options(directory);
   }
 

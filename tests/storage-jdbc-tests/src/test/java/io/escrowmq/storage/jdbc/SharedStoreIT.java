@@ -25,10 +25,10 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
 /** Several servers on one PostgreSQL. */
-class SharedStoreIT extends SharedStoreContract {
+class SharedStoreIT extends JdbcSharedStoreContract {
 
   @Override
-  Map<String, String> options(int server) {
+  Map<String, String> databaseOptions(int server) {
     return DatabaseEngine.postgres().options(directory);
   }
 
@@ -57,7 +57,7 @@ class SharedStoreIT extends SharedStoreContract {
   /** The servers create missing tables one at a time. Concurrent creation occasionally fails. */
   @Test
   @Override
-  void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
+  protected void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
     List<CompletableFuture<SharedStore>> starting;
     try (Connection earlier = DriverManager.getConnection(url());
         Statement turn = earlier.createStatement()) {

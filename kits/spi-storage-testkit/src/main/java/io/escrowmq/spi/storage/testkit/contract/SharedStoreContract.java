@@ -1,4 +1,4 @@
-package io.escrowmq.storage.jdbc;
+package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -36,21 +37,20 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests several servers on one database: which server may open a shard, and how the others are
  * rejected.
  */
-abstract class SharedStoreContract {
+public abstract class SharedStoreContract {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
-  static final Duration LONG = Duration.ofMinutes(5);
-  static final Duration OVER = Duration.ofMillis(-1);
+  protected static final Duration LONG = Duration.ofMinutes(5);
+  protected static final Duration OVER = Duration.ofMillis(-1);
 
-  @TempDir Path directory;
+  @TempDir protected Path directory;
 
   private final AtomicInteger servers = new AtomicInteger();
 
   /** The options of a server, numbered from 0; on a cluster each has another node. */
-  abstract Map<String, String> options(int server);
+  protected abstract Map<String, String> options(int server);
 
-  /** Makes the tables for two shards as an administrator does. */
-  abstract void runScript();
+  protected abstract StorageProvider provider();
 
   @Test
   void aShardBelongsToOneServerAtATime() {
@@ -73,18 +73,19 @@ abstract class SharedStoreContract {
   }
 
   @Test
-  void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
+  protected void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
     awaitStarted(startFour());
   }
 
-  final List<CompletableFuture<SharedStore>> startFour() {
+  protected final List<CompletableFuture<SharedStore>> startFour() {
     return Stream.generate(() -> optionsOfTheNext(Map.of())).limit(4).toList().stream()
         .map(options ->
             CompletableFuture.supplyAsync(() -> connect(options), Thread::startVirtualThread))
         .toList();
   }
 
-  static void awaitStarted(List<CompletableFuture<SharedStore>> starting) throws Exception {
+  protected static void awaitStarted(List<CompletableFuture<SharedStore>> starting)
+      throws Exception {
     for (CompletableFuture<SharedStore> store : starting) {
       try (SharedStore started = store.get(2, TimeUnit.MINUTES)) {
         assertThat(started.leases().shards()).hasSize(2);
@@ -158,56 +159,39 @@ abstract class SharedStoreContract {
   }
 
   @Test
-  void anAdministratorsScriptIsAllThatServersNeed() {
-    assertThatThrownBy(() -> share(Map.of("schema", "validate")))
-        .isInstanceOfSatisfying(
-            StorageException.Unavailable.class,
-            e -> assertThat(e.remedy()).contains("./mq storage ddl"));
-
-    runScript();
-    try (SharedStore store = share(Map.of("schema", "validate"));
-        Storage storage = store.open(store.leases().acquire(1, "a", LONG).orElseThrow())) {
-      assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
-    }
-  }
-
-  @Test
   void aServerWithFewerShardsIsRefusedAndNamesTheOthers() {
     try (SharedStore two = share()) {
       two.register().announce(new ServerState("a.bank/1", "a.bank:9876", "", true), LONG);
-      assertThatThrownBy(() ->
-              new JdbcStorageProvider().share(settings(options(1)), StorageContext.system(), 1))
+      assertThatThrownBy(() -> provider().share(settings(options(1)), StorageContext.system(), 1))
           .isInstanceOf(StorageException.Unavailable.class)
           .hasMessageContainingAll("is 1 on this server", "has 2", "a.bank/1");
     }
   }
 
-  final SharedStore share() {
+  protected final SharedStore share() {
     return share(Map.of());
   }
 
-  private SharedStore share(Map<String, String> more) {
+  protected final SharedStore share(Map<String, String> more) {
     return connect(optionsOfTheNext(more));
   }
 
   private Map<String, String> optionsOfTheNext(Map<String, String> more) {
     Map<String, String> options = new HashMap<>(options(servers.getAndIncrement()));
     options.putAll(more);
-    options.put("own-timeout-ms", "500");
+
     return options;
   }
 
   private SharedStore connect(Map<String, String> options) {
-    return new JdbcStorageProvider()
-        .share(settings(options), StorageContext.system(), 2)
-        .orElseThrow();
+    return provider().share(settings(options), StorageContext.system(), 2).orElseThrow();
   }
 
-  final StorageSettings settings(Map<String, String> options) {
+  protected final StorageSettings settings(Map<String, String> options) {
     return StorageSettings.defaults(directory).withOptions(options);
   }
 
-  static CompletableFuture<WriteReceipt> append(Storage storage, String text) {
+  protected static CompletableFuture<WriteReceipt> append(Storage storage, String text) {
     return storage
         .write(WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, text))))
         .toCompletableFuture();
