@@ -26,6 +26,11 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>database-store</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>storage-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
