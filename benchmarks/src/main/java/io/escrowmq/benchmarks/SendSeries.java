@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ final class SendSeries {
         load.measure(
             threads,
             () -> inTransaction ? producers.sendInTransaction(topic) : producers.send(topic));
-    LoadResult counted = recount(topic, visibleBefore, sent);
+    LoadResult counted = recount(name, sent, () -> producers.visible(topic) - visibleBefore, PROGRESS_TIMEOUT);
     awaitIdle();
     rates.add(BenchmarkSetup.format(isMeasured ? "%,.0f" : "(%,.0f)", counted.perSecond()));
     if (isMeasured) {
@@ -82,19 +83,28 @@ final class SendSeries {
     }
   }
 
-  /** Waits until every acknowledged message is visible, or the count has stopped growing. */
-  private LoadResult recount(String topic, long visibleBefore, LoadResult sent) throws Exception {
+  /**
+   * Waits until every acknowledged message is visible, and adds that time to the result.
+   *
+   * @throws IllegalStateException if messages are missing and
+   *     the count has not grown for {@code timeout}
+   */
+  static LoadResult recount(String name, LoadResult sent, Callable<Long> visible, Duration timeout) throws Exception {
     long sendsEnded = System.nanoTime();
-    long count = producers.visible(topic) - visibleBefore;
+    long count = visible.call();
     long lastProgress = System.nanoTime();
     while (count < sent.operations()
-        && System.nanoTime() - lastProgress < PROGRESS_TIMEOUT.toNanos()) {
+        && System.nanoTime() - lastProgress < timeout.toNanos()) {
       TimeUnit.NANOSECONDS.sleep(RECOUNT_INTERVAL.toNanos());
-      long next = producers.visible(topic) - visibleBefore;
+      long next = visible.call();
       if (next > count) {
         count = next;
         lastProgress = System.nanoTime();
       }
+    }
+    if (count < sent.operations()) {
+      throw new IllegalStateException(
+          BenchmarkSetup.format("%s: %,d messages are visible, but %,d were acknowledged", name, count, sent.operations()));
     }
     return new LoadResult(
         count,
