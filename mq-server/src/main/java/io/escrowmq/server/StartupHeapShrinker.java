@@ -2,7 +2,9 @@ package io.escrowmq.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.util.List;
 
 /**
  * Shrinks the heap after startup, so that the memory used by startup garbage returns to the
@@ -28,7 +30,7 @@ final class StartupHeapShrinker {
     Runtime runtime = Runtime.getRuntime();
     if (!Boolean.parseBoolean(value(vm, "UseG1GC"))
         || Long.parseLong(value(vm, "MinHeapSize")) >= runtime.totalMemory()
-        || survivedBytes() > MAX_USED_BYTES) {
+        || survivedBytes(ManagementFactory.getMemoryPoolMXBeans()) > MAX_USED_BYTES) {
       return;
     }
     shrink(vm);
@@ -52,8 +54,8 @@ final class StartupHeapShrinker {
   }
 
   /** Omits eden, whose garbage depends on the time since the last collection. */
-  private static long survivedBytes() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
+  static long survivedBytes(List<MemoryPoolMXBean> pools) {
+    return pools.stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
         .mapToLong(pool -> pool.getUsage().getUsed())
         .sum();
