@@ -44,28 +44,24 @@ record PostgresDialect() implements SqlDialect {
   @Override
   public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
-    Optional<BoundStatement> arrays = bind(bulkStatement, rows);
-    if (arrays.isEmpty()) {
+    if (bulkStatement.target().isPresent()
+        && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES)) {
       String sql = "copy " + bulkStatement.target().orElseThrow() + " from stdin (format binary)";
       // COPY is an API of the driver, for which Jdbi has no statement type.
       return CopyRows.execute(handle.getConnection(), sql, rows);
     }
-    return BoundStatementExecutor.execute(handle.getConnection(), arrays.get());
+    return BoundStatementExecutor.execute(handle.getConnection(), arrays(bulkStatement, rows));
   }
 
   @Override
   public Optional<BoundStatement> bind(BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
-    boolean copied =
-        bulkStatement.target().isPresent()
-            && (rows.size() >= MIN_COPY_ROWS || PacketSplitter.bytes(rows) > SHARED_REQUEST_BYTES);
-    return copied
-        ? Optional.empty()
-        : Optional.of(
-            ArrayRows.bind(
-                bulkStatement.fromArrays(),
-                ArrayRows.inSelectList(bulkStatement.types()),
-                bulkStatement.types(),
-                rows));
+    boolean copied = bulkStatement.target().isPresent() && rows.size() >= MIN_COPY_ROWS;
+    return copied ? Optional.empty() : Optional.of(arrays(bulkStatement, rows));
+  }
+
+  private static BoundStatement arrays(BulkStatement statement, List<@Nullable Object[]> rows) {
+    return ArrayRows.bind(
+        statement.fromArrays(), ArrayRows.inSelectList(statement.types()), statement.types(), rows);
   }
 
   @Override

@@ -71,6 +71,8 @@ public sealed interface SqlDialect
   /**
    * Returns one statement for all rows, which can share a request with other statements. Returns
    * empty if the rows need {@link #execute}, or are faster with it.
+   *
+   * @param rows at most {@link #sharedRequestBytes} in size
    */
   default Optional<BoundStatement> bind(
       BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
