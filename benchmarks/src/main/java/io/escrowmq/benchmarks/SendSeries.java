@@ -71,7 +71,8 @@ final class SendSeries {
         load.measure(
             threads,
             () -> inTransaction ? producers.sendInTransaction(topic) : producers.send(topic));
-    LoadResult counted = recount(name, sent, () -> producers.visible(topic) - visibleBefore, PROGRESS_TIMEOUT);
+    LoadResult counted =
+        recount(name, sent, () -> producers.visible(topic) - visibleBefore, PROGRESS_TIMEOUT);
     awaitIdle();
     rates.add(BenchmarkSetup.format(isMeasured ? "%,.0f" : "(%,.0f)", counted.perSecond()));
     if (isMeasured) {
@@ -86,15 +87,15 @@ final class SendSeries {
   /**
    * Waits until every acknowledged message is visible, and adds that time to the result.
    *
-   * @throws IllegalStateException if messages are missing and
-   *     the count has not grown for {@code timeout}
+   * @throws IllegalStateException if messages are missing and the count has not grown for {@code
+   *     timeout}
    */
-  static LoadResult recount(String name, LoadResult sent, Callable<Long> visible, Duration timeout) throws Exception {
+  static LoadResult recount(String name, LoadResult sent, Callable<Long> visible, Duration timeout)
+      throws Exception {
     long sendsEnded = System.nanoTime();
     long count = visible.call();
     long lastProgress = System.nanoTime();
-    while (count < sent.operations()
-        && System.nanoTime() - lastProgress < timeout.toNanos()) {
+    while (count < sent.operations() && System.nanoTime() - lastProgress < timeout.toNanos()) {
       TimeUnit.NANOSECONDS.sleep(RECOUNT_INTERVAL.toNanos());
       long next = visible.call();
       if (next > count) {
@@ -104,7 +105,9 @@ final class SendSeries {
     }
     if (count < sent.operations()) {
       throw new IllegalStateException(
-          BenchmarkSetup.format("%s: %,d messages are visible, but %,d were acknowledged", name, count, sent.operations()));
+          BenchmarkSetup.format(
+              "%s: %,d messages are visible, but %,d were acknowledged",
+              name, count, sent.operations()));
     }
     return new LoadResult(
         count,

@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
@@ -69,21 +70,50 @@ class CommitInDoubtIT {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void aCachedHoldIsReleasedOnceAlthoughHoldAndReleaseAreRepeated(Cut cut) throws Exception {
+    String url = PostgresServer.urlFor(directory);
+    int serverPort = URI.create(url.substring("jdbc:".length())).getPort();
+    try (CuttingProxy proxy = new CuttingProxy(serverPort);
+        Storage storage = open(url.replace(":" + serverPort + "/", ":" + proxy.port() + "/"))) {
+      HoldId id = new HoldId(1, 7);
+      assertThat(apply(storage, hold(id, "half"))).isEqualTo(Outcome.Result.APPLIED);
+
+      proxy.cut(cut);
+      assertThat(apply(storage, new Mutation.Release(id))).isEqualTo(Outcome.Result.APPLIED);
+      assertThat(proxy.cuts()).isEqualTo(1);
+
+      // After its first hold, the new session assumes that ids are unused.
+      apply(storage, hold(new HoldId(2, 7), "other"));
+      assertThat(apply(storage, hold(id, "half"))).isEqualTo(Outcome.Result.ALREADY_RELEASED);
+      assertThat(apply(storage, new Mutation.Release(id)))
+          .isEqualTo(Outcome.Result.ALREADY_RELEASED);
+      try (MessageBatch batch = storage.log().read(QUEUE, 0, new ReadLimits(1000, 1 << 20))) {
+        assertThat(batch.messages().stream().map(SampleMessages::textOf)).containsExactly("half");
+      }
+    }
+  }
+
+  private static Outcome.Result apply(Storage storage, Mutation mutation) throws Exception {
+    return storage
+        .write(WriteBatch.of(mutation))
+        .toCompletableFuture()
+        .get(90, TimeUnit.SECONDS)
+        .outcome(0)
+        .result();
+  }
+
+  private static Mutation hold(HoldId id, String text) {
+    return new Mutation.Hold(
+        id, QUEUE, SampleMessages.message(QUEUE, text), HoldKind.TRANSACTION, 1, Bytes.EMPTY);
+  }
+
   private static WriteReceipt write(Storage storage, String text, @Nullable HoldId hold)
       throws Exception {
     Mutation append = new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, text));
     WriteBatch batch =
-        hold == null
-            ? WriteBatch.of(append)
-            : WriteBatch.of(
-                append,
-                new Mutation.Hold(
-                    hold,
-                    QUEUE,
-                    SampleMessages.message(QUEUE, "held " + text),
-                    HoldKind.TRANSACTION,
-                    1,
-                    Bytes.utf8("")));
+        hold == null ? WriteBatch.of(append) : WriteBatch.of(append, hold(hold, "held " + text));
     return storage.write(batch).toCompletableFuture().get(90, TimeUnit.SECONDS);
   }
 
