@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.node.names.NamedBroker;
+import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ProtocolContext;
@@ -15,6 +16,8 @@ import java.net.InetSocketAddress;
  */
 record ProtocolBackend(
     BrokerServices services, Routes routes, AddressListener addressListener, DevicePlace devices) {
+
+  private static final String REMOTING = "remoting";
 
   ProtocolBackend(BrokerServices services, Routes routes, AddressListener addressListener) {
     this(services, routes, addressListener, DevicePlace.NOWHERE);
@@ -38,7 +41,7 @@ record ProtocolBackend(
         routes,
         (protocol, address) -> {
           broker.advertise(protocol.id(), address);
-          if (protocol.namesBrokersByAddress()) {
+          if (setsBrokerAddress(protocol, broker.identity())) {
             broker.advertise(address);
           }
         });
@@ -55,13 +58,19 @@ record ProtocolBackend(
         routes,
         (protocol, address) -> {
           name.advertise(protocol.id(), address);
-          if (protocol.namesBrokersByAddress()) {
+          if (setsBrokerAddress(protocol, name.identity())) {
             name.advertise(address);
           }
           if (own) {
             whole.addressListener().onBound(protocol, address);
           }
         });
+  }
+
+  /** RocketMQ's clients connect to the broker's own address, so their protocol takes precedence. */
+  private static boolean setsBrokerAddress(ProtocolProvider protocol, BrokerIdentity broker) {
+    return protocol.namesBrokersByAddress()
+        && (protocol.id().equals(REMOTING) || broker.address(REMOTING).isEmpty());
   }
 
   /** Returns the context for one protocol. */

@@ -50,6 +50,21 @@ final class ProtocolAddressTest {
   }
 
   @Test
+  void anAddedProtocolDoesNotRedirectRocketMqClients() {
+    ProtocolProvider remoting = new Listener("remoting", CLASSIC, true);
+    ProtocolProvider added = new Listener("added", LIGHT, true);
+    for (NodeSettings settings : List.of(NodeSettings.defaults(directory), withSecondName())) {
+      for (List<ProtocolProvider> protocols :
+          List.of(List.of(remoting, added), List.of(added, remoting))) {
+        try (EscrowNode node = start(settings, protocols)) {
+          assertThat(node.broker().identity().address()).isEqualTo(CLASSIC);
+          assertThat(node.broker().identity().address("added")).contains(LIGHT);
+        }
+      }
+    }
+  }
+
+  @Test
   void theOwnNameOfABrokerWithSeveralTellsAllOfThem() {
     try (EscrowNode node = start(withSecondName(), List.of(FIRST, SECOND))) {
       assertThat(node.broker().identity().addresses())
