@@ -67,6 +67,15 @@ final class PluginFolder {
           "the folder has no jar",
           "Put the plug-in's jars directly into the folder, or remove the folder.");
     }
+    // If the plug-in's folder exists, cp -r puts a new version into a subfolder.
+    for (Path entry : entries(plugin)) {
+      if (Files.isDirectory(entry) && entries(entry).stream().anyMatch(PluginFolder::isJar)) {
+        throw new PluginException(
+            entry,
+            "jars in a subfolder are not loaded",
+            "Put the jars of one version directly into " + plugin + ", and remove the subfolder.");
+      }
+    }
     return jars;
   }
 

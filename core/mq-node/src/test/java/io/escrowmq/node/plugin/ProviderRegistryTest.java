@@ -135,6 +135,15 @@ final class ProviderRegistryTest {
   }
 
   @Test
+  void aNewVersionThatWasCopiedIntoTheOldFolderIsRefused() throws IOException {
+    plugin("a/engine.jar", "sample");
+    Files.createDirectory(folder.resolve("a/licenses"));
+    assertThat(load().fromPlugins()).hasSize(1);
+    plugin("a/plugin/engine.jar", "sample");
+    assertRefused(folder.resolve("a/plugin") + ": jars in a subfolder are not loaded");
+  }
+
+  @Test
   void aWrongLayoutIsRefused() throws IOException {
     Files.createSymbolicLink(folder.resolve("b"), folder.resolve("absent"));
     assertRefused("unreadable");
