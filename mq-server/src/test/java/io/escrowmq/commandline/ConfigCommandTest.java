@@ -71,6 +71,22 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void hidesAUrlThatItsPluginDeclaresAsASecret() throws IOException {
+    byte[] settings =
+        "escrowmq.storage.fragile.url: ledger://db/hunter2".getBytes(StandardCharsets.UTF_8);
+    assertThat(check(settings).out())
+        .containsPattern("fragile.url +\\(hidden\\)")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void reportsAnEngineThatIsNotInstalled() throws IOException {
+    CliRun run = check("escrowmq.storage.type: ledger".getBytes(StandardCharsets.UTF_8));
+    assertThat(run.out()).contains("storage type 'ledger'", "plugins/NAME");
+    assertThat(run.code()).isOne();
+  }
+
+  @Test
   void hidesTheValueOfAMisspeltSetting() throws IOException {
     String settings =
         "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.intake.shop.pasword: hunter2\n";

@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,6 +179,10 @@ final class StorageCopyCommandTest {
         .isEqualTo("jdbc:postgresql://db:5432/bank?currentSchema=mq");
     assertThat(StoreOption.withoutSecrets("jdbc:h2:file:./db;USER=a;PASSWORD=secret"))
         .isEqualTo("jdbc:h2:file:./db");
+    String secretUrl = "storage.fragile.url=ledger://db/hunter2";
+    assertThat(StoreOption.location("--to", "fragile", List.of(secretUrl)).name())
+        .startsWith("fragile in ")
+        .doesNotContain("hunter2");
   }
 
   @Test

@@ -59,7 +59,8 @@ public final class FragileStorageProvider implements StorageProvider {
   @Override
   public List<StorageOption> options() {
     return List.of(
-        StorageOption.secret("unlock-phrase", "A secret that its name does not reveal."));
+        StorageOption.secret("unlock-phrase", "A secret that its name does not reveal."),
+        StorageOption.secret("url", "A URL whose path is a secret."));
   }
 
   @Override

@@ -106,12 +106,10 @@ public final class EscrowNode implements RunningServer {
 
   /**
    * Validates the engine's options without opening anything. Throws {@code InvalidOptions} if an
-   * option is invalid.
+   * option is invalid, and {@link NodeStartException} if the engine is not installed.
    */
   public static void checkStorage(String storageType, StorageSettings settings) {
-    installed()
-        .filter(engine -> engine.id().equals(storageType))
-        .forEach(engine -> engine.check(settings));
+    NodeBootstrap.engine(storageType).check(settings);
   }
 
   /** Ids of the installed engines, sorted. */

@@ -81,7 +81,9 @@ public final class StorageCopy {
         && from.name().equals(to.name())
         && from.shard() == to.shard()) {
       throw StorageCopyException.notUsable(
-          "the source and the target are both " + from.name(), "Specify two different stores.");
+          "the source and the target are both " + from.name(),
+          "Specify two different stores. If a plug-in's stores differ only in their settings,"
+              + " give each its own directory, as in TYPE:DIR.");
     }
     if (!OfflineStore.exists(from)) {
       throw new StorageCopyException(

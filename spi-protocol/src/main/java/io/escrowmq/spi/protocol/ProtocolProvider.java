@@ -26,8 +26,9 @@ public interface ProtocolProvider {
   /**
    * Whether clients of this protocol identify brokers and messages by address, as clients of
    * RocketMQ's remoting protocol do. If so, the address that the protocol advertises becomes the
-   * broker's own {@link BrokerIdentity#address}, unless the remoting protocol listens. Otherwise the address applies only to this
-   * protocol's clients; see {@link BrokerIdentity#address(String)}.
+   * broker's own {@link BrokerIdentity#address}, unless the remoting protocol listens. Otherwise
+   * the address applies only to this protocol's clients; see {@link
+   * BrokerIdentity#address(String)}.
    */
   default boolean namesBrokersByAddress() {
     return true;

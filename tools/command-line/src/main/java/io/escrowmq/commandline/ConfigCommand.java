@@ -99,7 +99,7 @@ final class ConfigCommand extends ParentCommand {
   /** Returns the line with secrets hidden. */
   private static SettingsReport.Line redacted(SettingsReport.Line line) {
     String value = line.value();
-    if (line.setting().matches(".*\\.(url|endpoint)")) {
+    if (!line.isSecret() && line.setting().matches(".*\\.(url|endpoint)")) {
       value = StoreOption.withoutSecrets(value);
     } else if (line.isSecret() || isUnknownNamedSetting(line.setting())) {
       value = HIDDEN;

@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
+import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeSettings;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.OfflineStore;
@@ -12,6 +13,7 @@ import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.CommandSettingsBinder;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.NodeSettingsFactory;
+import io.escrowmq.spi.storage.StorageOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -151,7 +153,10 @@ public final class StoreOption {
       }
       NodeSettings node = NodeSettingsFactory.from(settings);
       String url = node.storage().options().get("url");
-      String where = url == null ? node.storage().directory().toString() : withoutSecrets(url);
+      String where =
+          url == null || hasSecretUrl(node.storageType())
+              ? node.storage().directory().toString()
+              : withoutSecrets(url);
       return new StoreLocation(
           node.storageType(), node.storage(), node.storageType() + " in " + where);
     } catch (NodeStartException e) {
@@ -161,6 +166,12 @@ public final class StoreOption {
               .collect(Collectors.joining("\n", option + ": ", "")),
           e);
     }
+  }
+
+  private static boolean hasSecretUrl(String engine) {
+    return EscrowNode.engineOptions().getOrDefault(engine, List.of()).stream()
+        .anyMatch(
+            option -> option.key().equals("url") && option.kind() == StorageOption.Kind.SECRET);
   }
 
   /**
