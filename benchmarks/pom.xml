@@ -92,6 +92,13 @@
       <groupId>org.apache.ignite</groupId>
       <artifactId>ignite-client</artifactId>
       <version>${ignite.version}</version>
+      <exclusions>
+        <!-- Only Ignite's own build needs it. -->
+        <exclusion>
+          <groupId>org.apache.ignite</groupId>
+          <artifactId>ignite-error-code-annotation-processor</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>

@@ -54,6 +54,11 @@ public final class OfficialProducers implements AutoCloseable {
     return producer;
   }
 
+  public void setSendTimeout(Duration timeout) {
+    plain.setSendMsgTimeout((int) timeout.toMillis());
+    transactions.setSendMsgTimeout((int) timeout.toMillis());
+  }
+
   public BenchmarkTarget target() {
     return target;
   }
