@@ -33,6 +33,7 @@
     <module>storage-commitlog</module>
     <module>storage-rocksdb</module>
     <module>storage-raft</module>
+    <module>storage-ignite</module>
     <module>lib/stream-coordinator</module>
     <module>tx-coordinator</module>
     <module>spi-protocol</module>
@@ -253,6 +254,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>database-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>storage-ignite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -32,6 +32,7 @@ final class LayoutTest {
             "spi-protocol",
             "spi-storage",
             "storage-commitlog",
+            "storage-ignite",
             "storage-jdbc",
             "storage-raft",
             "storage-rocksdb",

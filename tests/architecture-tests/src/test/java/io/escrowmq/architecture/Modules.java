@@ -38,6 +38,7 @@ final class Modules {
           Map.entry("rocksdb.files", Set.of("spi.storage")),
           Map.entry("storage.commitlog", Set.of("spi.storage", "rocksdb.files")),
           Map.entry("storage.rocksdb", Set.of("spi.storage", "rocksdb.files")),
+          Map.entry("storage.ignite", Set.of("database.store", "spi.storage")),
           Map.entry("database.store", Set.of("codec", "spi.storage")),
           Map.entry("storage.jdbc", Set.of("codec", "database.store", "spi.storage")),
           Map.entry(
@@ -183,6 +184,7 @@ final class Modules {
           Map.entry(
               "java.sql",
               Set.of("storage.jdbc", "storage.check", "job.worker", "inbox", "journal", "tables")),
+          Map.entry("org.apache.ignite", Set.of("storage.ignite")),
           Map.entry("org.jdbi", Set.of("storage.jdbc", "storage.check", "job.worker")),
           Map.entry(
               "javax.sql", Set.of("storage.jdbc", "job.worker", "inbox", "journal", "tables")),
@@ -210,6 +212,7 @@ final class Modules {
                   "job.protocol",
                   "job.worker",
                   "database.store",
+                  "storage.ignite",
                   "tx",
                   "http.api",
                   "protocol.remoting",

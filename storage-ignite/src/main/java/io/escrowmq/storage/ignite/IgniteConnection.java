@@ -1,0 +1,120 @@
+package io.escrowmq.storage.ignite;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.ignite.client.BasicAuthenticator;
+import org.apache.ignite.client.IgniteClient;
+import org.apache.ignite.sql.ResultSet;
+import org.apache.ignite.sql.SqlRow;
+import org.apache.ignite.sql.Statement;
+import org.apache.ignite.table.RecordView;
+import org.apache.ignite.table.Table;
+import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.Transaction;
+import org.apache.ignite.tx.TransactionOptions;
+import org.jspecify.annotations.Nullable;
+
+/** A client with connections to all nodes, and the tables of one schema. Thread-safe. */
+final class IgniteConnection implements AutoCloseable {
+
+  /** How long a start waits for nodes, for primary replicas and for the locks of a former owner. */
+  static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final long OPERATION_TIMEOUT_MS = 60_000;
+  private static final long PROBE_INTERVAL_MS = 2_000;
+
+  private final IgniteClient client;
+  private final String schema;
+  private final Map<IgniteTable, RecordView<Tuple>> views = new ConcurrentHashMap<>();
+
+  IgniteConnection(IgniteOptions options) {
+    ConnectionOptions connection = options.connection();
+    // The default retry policy repeats only reads. No continuation of this engine blocks, so the
+    // network threads can run them.
+    IgniteClient.Builder builder =
+        IgniteClient.builder()
+            .addresses(connection.addresses().toArray(String[]::new))
+            .ssl(connection.tls())
+            .operationTimeout(OPERATION_TIMEOUT_MS)
+            .heartbeatInterval(PROBE_INTERVAL_MS)
+            .backgroundReconnectInterval(PROBE_INTERVAL_MS)
+            .asyncContinuationExecutor(Runnable::run)
+            .loggerFactory(ClientLogger::new);
+    if (!connection.username().isEmpty()) {
+      builder.authenticator(
+          BasicAuthenticator.builder()
+              .username(connection.username())
+              .password(connection.password())
+              .build());
+    }
+    this.schema = '"' + options.schema() + '"';
+    this.client = IgniteFailures.translate(builder::build);
+  }
+
+  /** Whether the table that the schema's script creates last exists. */
+  boolean hasTables() {
+    return IgniteFailures.translate(
+        () -> client.tables().table(schema + "." + IgniteTable.MQ_STORE) != null);
+  }
+
+  RecordView<Tuple> view(IgniteTable name) {
+    RecordView<Tuple> view = views.get(name);
+    if (view == null) {
+      Table table = client.tables().table(schema + "." + name);
+      if (table == null) {
+        throw StorageException.fatal(
+            "Ignite has no table " + schema + "." + name,
+            "Restore a backup into another schema, and set escrowmq.storage.ignite.schema.");
+      }
+      view = table.recordView();
+      views.put(name, view);
+    }
+    return view;
+  }
+
+  /** Runs work in a transaction, and rolls back unless the work has committed. */
+  <T> T inTransaction(TransactionOptions options, Function<Transaction, T> work) {
+    Transaction transaction = client.transactions().begin(options);
+    try {
+      return work.apply(transaction);
+    } finally {
+      // If the rollback fails, Ignite ends the transaction with its connection or at its timeout.
+      var _ = transaction.rollbackAsync();
+    }
+  }
+
+  /** Runs a query. Without a transaction, the query reads a snapshot and takes no locks. */
+  List<Tuple> query(@Nullable Transaction transaction, String sql, Object... arguments) {
+    Statement statement = client.sql().statementBuilder().query(sql).defaultSchema(schema).build();
+    return IgniteFailures.translate(() -> {
+      try (ResultSet<SqlRow> result = client.sql().execute(transaction, statement, arguments)) {
+        List<Tuple> rows = new ArrayList<>();
+        result.forEachRemaining(rows::add);
+        return rows;
+      }
+    });
+  }
+
+  /** Returns the time of any node. Ignite itself requires the nodes' clocks to agree. */
+  long clockMs() {
+    return query(null, "select current_timestamp").getFirst().timestampValue(0).toEpochMilli();
+  }
+
+  void executeScript(String script) {
+    boolean _ =
+        IgniteFailures.translate(() -> {
+          client.sql().executeScript(script);
+          return true;
+        });
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,221 @@
+package io.escrowmq.storage.ignite;
+
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_DECISION;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_TRIM;
+
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.Head;
+import io.escrowmq.database.store.writing.JobQueue;
+import io.escrowmq.database.store.writing.StoreHealthTracker;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.ToldReaders;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.ignite.table.Tuple;
+
+/**
+ * Deletes trimmed messages, then expired messages in the order of their positions, then expired
+ * decisions. Only this class deletes messages, so their rows are read outside the writer's thread.
+ * Thread-safe.
+ */
+final class IgniteRetention {
+
+  private static final int PAGE_ROWS = 500;
+
+  private final StoreReader reader;
+  private final StoreCaches caches;
+  private final JobQueue jobs;
+  private final StoreHealthTracker health;
+  private final StorageSettings settings;
+  private final RetentionClock clock;
+  private final ToldReaders queueReaders = new ToldReaders();
+
+  // Scans start here, because Ignite's indexes keep deleted rows until its low watermark passes.
+  private long deletedUpToPosition;
+  private long decisionsFromMs = Long.MIN_VALUE;
+
+  IgniteRetention(
+      StoreReader reader,
+      StoreCaches caches,
+      JobQueue jobs,
+      StoreHealthTracker health,
+      StorageSettings settings,
+      RetentionClock clock) {
+    this.reader = reader;
+    this.caches = caches;
+    this.jobs = jobs;
+    this.health = health;
+    this.settings = settings;
+    this.clock = clock;
+    caches.decisions().expireBefore(clock.storedBefore(settings.decisionRetention()));
+  }
+
+  RetentionClock clock() {
+    return clock;
+  }
+
+  Registration register(QueueReaders readers) {
+    return queueReaders.register(readers);
+  }
+
+  synchronized void retain() {
+    clock.persist();
+    caches.decisions().expireBefore(clock.storedBefore(settings.decisionRetention()));
+    long expiredBeforeMs = clock.storedBefore(settings.retention().maxAge());
+    Map<QueueId, QueueBounds> deleted = new HashMap<>();
+    try {
+      repeat(this::deleteTrimmed);
+      repeat(() -> deleteExpired(expiredBeforeMs, deleted));
+      repeat(this::deleteDecisions);
+    } finally {
+      queueReaders.forgotten(deleted);
+    }
+  }
+
+  /** Deletes pages for as long as there may be more. */
+  private static void repeat(BooleanSupplier page) {
+    boolean more = true;
+    while (more) {
+      more = page.getAsBoolean();
+    }
+  }
+
+  private boolean deleteTrimmed() {
+    List<Tuple> keys = new ArrayList<>();
+    List<Consumer<RowChanges>> progress = new ArrayList<>();
+    Iterator<Tuple> ranges =
+        reader
+            .query(
+                "select /*+ force_index(mq_trim_pk) */ * from mq_trim where store = ? limit ?",
+                PAGE_ROWS)
+            .iterator();
+    while (ranges.hasNext() && keys.size() < PAGE_ROWS) {
+      Tuple range = ranges.next();
+      int queueId = range.intValue("queue_id");
+      long first = range.longValue("first_offset");
+      long end = range.longValue("end_offset");
+      long next = Math.min(end, first + PAGE_ROWS - keys.size());
+      keys.addAll(IgniteLog.keys(reader, queueId, first, next));
+      progress.add(
+          next == end
+              ? changes -> changes.delete(MQ_TRIM, queueId, end)
+              : changes -> changes.upsert(MQ_TRIM, queueId, end).set("first_offset", next));
+    }
+    if (!keys.isEmpty()) {
+      List<Tuple> rows = reader.getAll(MQ_MESSAGE, keys);
+      var _ =
+          commit(group -> {
+            rows.forEach(row -> deleteMessage(group, row));
+            progress.forEach(step -> step.accept(group.changes()));
+          });
+    }
+    return keys.size() == PAGE_ROWS;
+  }
+
+  private boolean deleteExpired(long expiredBeforeMs, Map<QueueId, QueueBounds> deleted) {
+    List<Tuple> expired = oldest(expiredBeforeMs);
+    Map<QueueId, Long> planned = new HashMap<>();
+    expired.forEach(
+        row -> planned.put(caches.queueOf(reader, row), row.longValue("queue_offset") + 1));
+    planned.entrySet().removeIf(end -> end.getValue() <= caches.heads().bounds(end.getKey()).min());
+    Map<QueueId, Long> permitted =
+        queueReaders.deletableBelow(planned, new IgniteTables(reader, false));
+    List<Tuple> rows =
+        expired.stream()
+            .takeWhile(row ->
+                row.longValue("queue_offset")
+                    < permitted.getOrDefault(caches.queueOf(reader, row), Long.MAX_VALUE))
+            .toList();
+    if (rows.isEmpty()) {
+      return false;
+    }
+    for (Head head :
+        commit(group -> rows.forEach(row -> deleteMessage(group, row))).heads.values()) {
+      deleted.merge(
+          head.queue,
+          new QueueBounds(head.minBefore(), head.min),
+          (first, next) -> new QueueBounds(first.min(), next.max()));
+    }
+    deletedUpToPosition = rows.getLast().longValue("store_position");
+    return rows.size() == PAGE_ROWS;
+  }
+
+  /** Returns the next page of messages that are too old, or that exceed the size limit. */
+  private List<Tuple> oldest(long expiredBeforeMs) {
+    long excessBytes = health.counters().visibleBytes - settings.retention().maxBytes();
+    List<Tuple> expired = new ArrayList<>();
+    for (Tuple row :
+        reader.query(
+            "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position,"
+                + " store_ms, size_bytes, unique_hash, properties, body_id from mq_message"
+                + " where store = ? and store_position > ? order by store, store_position limit ?",
+            deletedUpToPosition,
+            PAGE_ROWS)) {
+      if (row.longValue("store_ms") >= expiredBeforeMs && excessBytes <= 0) {
+        break;
+      }
+      excessBytes = Math.max(0, excessBytes) - row.intValue("size_bytes");
+      expired.add(row);
+    }
+    return expired;
+  }
+
+  private void deleteMessage(GroupCommitter.Group group, Tuple row) {
+    Head head = group.overlay().head(caches.queueOf(reader, row));
+    long offset = row.longValue("queue_offset");
+    head.min = Math.max(head.min, offset + 1);
+    group.overlay().counters.visibleMessages--;
+    group.overlay().counters.visibleBytes -= row.intValue("size_bytes");
+    group.changes().delete(MQ_MESSAGE, head.id, offset);
+    MessageColumns.deleteBody(row, group.changes());
+    for (Long hash : MessageColumns.hashes(row, head.queue)) {
+      if (!hash.equals(row.value("unique_hash"))) {
+        group.changes().delete(MQ_MESSAGE_KEY, hash, row.longValue("store_position"));
+      }
+    }
+  }
+
+  private boolean deleteDecisions() {
+    long beforeMs = caches.decisions().sinceMs();
+    List<Tuple> rows =
+        reader.query(
+            "select /*+ force_index(mq_decision_time) */ hold_id, decided_ms from mq_decision where"
+                + " store = ? and decided_ms >= ? and decided_ms < ? order by store, decided_ms limit ?",
+            decisionsFromMs,
+            beforeMs,
+            PAGE_ROWS);
+    if (rows.isEmpty()) {
+      return false;
+    }
+    List<Tuple> keys =
+        rows.stream()
+            .map(row -> MQ_DECISION.key(reader.store(), row.stringValue("hold_id")))
+            .toList();
+    // The writer reads the rows again, because an expired id may have been held and decided since.
+    var _ =
+        commit(group ->
+            reader.getAll(MQ_DECISION, keys).stream()
+                .filter(row -> row.longValue("decided_ms") < beforeMs)
+                .forEach(row -> group.changes().delete(MQ_DECISION, row.stringValue("hold_id"))));
+    decisionsFromMs = rows.getLast().longValue("decided_ms");
+    return rows.size() == PAGE_ROWS;
+  }
+
+  private GroupOverlay commit(Consumer<GroupCommitter.Group> plan) {
+    DeletionJob job = new DeletionJob(plan, new CompletableFuture<>());
+    return jobs.run(job, job.committed());
+  }
+}

@@ -1,0 +1,64 @@
+package io.escrowmq.storage.ignite;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.apache.ignite.table.Tuple;
+
+/** Creates the zone and the tables, and compares an existing zone with the settings. */
+final class IgniteSchema {
+
+  private static final String ZONE =
+      "select z.zone_name, z.zone_replicas, z.zone_partitions, z.zone_consistency_mode,"
+          + " t.storage_profile from system.tables t join system.zones z on z.zone_id = t.zone_id"
+          + " where t.schema_name = ? and t.table_name = 'MQ_STORE'";
+
+  private IgniteSchema() {}
+
+  /** Returns the DDL, which several servers may run at once. */
+  static String script(IgniteOptions options) {
+    try (InputStream in =
+        Objects.requireNonNull(IgniteSchema.class.getResourceAsStream("schema.sql"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .replace("${schema}", '"' + options.schema() + '"')
+          .replace("${replicas}", Integer.toString(options.zone().replicas()))
+          .replace("${partitions}", Integer.toString(options.zone().partitions()))
+          .replace("${profile}", options.zone().storageProfile());
+    } catch (IOException e) {
+      throw new UncheckedIOException("the plug-in's jar cannot be read", e);
+    }
+  }
+
+  /** Throws if the zone of the tables is weaker than configured, or differs from the settings. */
+  static void checkZone(IgniteConnection connection, IgniteOptions options) {
+    connection.query(null, ZONE, options.schema()).forEach(row -> checkZone(row, options.zone()));
+  }
+
+  private static void checkZone(Tuple row, IgniteOptions.Zone wanted) {
+    String zone = "Ignite's zone " + row.stringValue("zone_name");
+    String mode = row.stringValue("zone_consistency_mode");
+    if (!mode.equals("STRONG_CONSISTENCY")) {
+      throw StorageException.refused(
+          zone + " has the consistency mode " + mode + ", which can lose acknowledged writes",
+          "Set escrowmq.storage.ignite.schema to a new name; the server then creates a zone.");
+    }
+    int replicas = row.intValue("zone_replicas");
+    if (replicas < wanted.replicas()) {
+      throw StorageException.refused(
+          "%s has %s replicas instead of %s".formatted(zone, replicas, wanted.replicas()),
+          "Add replicas with ALTER ZONE, or lower escrowmq.storage.ignite.replicas.");
+    }
+    int partitions = row.intValue("zone_partitions");
+    String profile = row.stringValue("storage_profile");
+    if (partitions != wanted.partitions() || !profile.equals(wanted.storageProfile())) {
+      throw StorageException.refused(
+          "%s has %s partitions and the storage profile %s, which cannot be changed"
+              .formatted(zone, partitions, profile),
+          "Set escrowmq.storage.ignite.partitions and storage-profile to these values, or copy"
+              + " the store into another schema.");
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.escrowmq.storage.ignite;
+
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
+
+import io.escrowmq.database.store.rows.QueueHead;
+import io.escrowmq.database.store.writing.GroupOverlay;
+import io.escrowmq.database.store.writing.GroupOverlay.Head;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.ignite.table.Tuple;
+
+/**
+ * The table {@code mq_queue}. To save a row for each queue in each group, appends reach the table
+ * only at checkpoints, and later offsets are recovered from the messages. Not thread-safe.
+ */
+final class QueueRows {
+
+  /** The number of messages between two checkpoints, and so about the most that a start reads. */
+  private static final int CHECKPOINT_INTERVAL = 4_096;
+
+  private final Map<QueueId, QueueHead> unsaved = new HashMap<>();
+
+  /** Reads the heads of all queues. */
+  Map<QueueId, QueueHead> load(StoreReader reader, StoreRow store) {
+    unsaved.clear();
+    Map<QueueId, QueueHead> heads = new HashMap<>();
+    if (store.counters().lastQueueId == 0) {
+      return heads;
+    }
+    Map<Integer, Long> ends = new HashMap<>();
+    reader
+        .query(
+            "select /*+ force_index(mq_message_position) */ queue_id, queue_offset from mq_message"
+                + " where store = ? and store_position > ?",
+            store.headsPosition())
+        .forEach(row -> ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max));
+    for (Tuple row :
+        reader.query("select /*+ force_index(mq_queue_pk) */ * from mq_queue where store = ?")) {
+      int id = row.intValue("queue_id");
+      QueueId queue = name(row);
+      QueueHead head =
+          new QueueHead(
+              id,
+              row.longValue("min_offset"),
+              Math.max(row.longValue("next_offset"), ends.getOrDefault(id, 0L)));
+      heads.put(queue, head);
+      if (ends.containsKey(id)) {
+        unsaved.put(queue, head);
+      }
+    }
+    return heads;
+  }
+
+  /** Commits a group with its new and trimmed queues, and with a checkpoint if one is due. */
+  void commit(StoreSession session, GroupOverlay group, RowChanges changes) {
+    long saved = session.committed().headsPosition();
+    boolean checkpoint = group.counters.lastPosition - saved >= CHECKPOINT_INTERVAL;
+    Map<QueueId, QueueHead> due = new HashMap<>(checkpoint ? unsaved : Map.of());
+    for (Head head : group.heads.values()) {
+      if (checkpoint || head.before == null || head.min > head.before.min()) {
+        due.put(head.queue, head.after());
+      }
+    }
+    due.forEach((queue, head) ->
+        changes
+            .upsert(MQ_QUEUE, head.id())
+            .set("topic", queue.topic())
+            .set("queue_no", queue.queue())
+            .set("min_offset", head.min())
+            .set("next_offset", head.next()));
+    session.commit(group.counters, checkpoint ? group.counters.lastPosition : saved, changes);
+  }
+
+  void onCommitted(GroupOverlay group, StoreRow store) {
+    if (store.headsPosition() == group.counters.lastPosition) {
+      unsaved.clear();
+    } else {
+      unsaved.putAll(group.headsAfter());
+    }
+  }
+
+  static QueueId name(Tuple row) {
+    return new QueueId(row.stringValue("topic"), row.intValue("queue_no"));
+  }
+}

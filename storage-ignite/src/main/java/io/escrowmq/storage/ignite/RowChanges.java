@@ -1,0 +1,54 @@
+package io.escrowmq.storage.ignite;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.Transaction;
+
+/**
+ * The rows that one transaction writes and deletes; no key may be in both sets. Not thread-safe.
+ */
+final class RowChanges {
+
+  private final String store;
+  private final Map<IgniteTable, List<Tuple>> upserts = new EnumMap<>(IgniteTable.class);
+  private final Map<IgniteTable, List<Tuple>> deletes = new EnumMap<>(IgniteTable.class);
+  private int size;
+
+  RowChanges(String store) {
+    this.store = store;
+  }
+
+  /** Adds a row, whose other columns the caller sets. */
+  Tuple upsert(IgniteTable table, Object... key) {
+    return add(upserts, table, key);
+  }
+
+  void delete(IgniteTable table, Object... key) {
+    var _ = add(deletes, table, key);
+  }
+
+  int size() {
+    return size;
+  }
+
+  /** Sends all requests at once, and waits for their responses. */
+  void send(IgniteConnection connection, Transaction transaction) {
+    List<CompletableFuture<?>> requests = new ArrayList<>();
+    upserts.forEach(
+        (table, rows) -> requests.add(connection.view(table).upsertAllAsync(transaction, rows)));
+    deletes.forEach(
+        (table, keys) -> requests.add(connection.view(table).deleteAllAsync(transaction, keys)));
+    CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)).join();
+  }
+
+  private Tuple add(Map<IgniteTable, List<Tuple>> rows, IgniteTable table, Object[] key) {
+    Tuple row = table.key(store, key);
+    rows.computeIfAbsent(table, _ -> new ArrayList<>()).add(row);
+    size++;
+    return row;
+  }
+}

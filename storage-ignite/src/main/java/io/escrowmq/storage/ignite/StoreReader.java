@@ -1,0 +1,127 @@
+package io.escrowmq.storage.ignite;
+
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.Transaction;
+import org.apache.ignite.tx.TransactionOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rows of one store without taking locks. Thread-safe.
+ *
+ * <p>Outside a snapshot, {@link #get} returns the newest committed row. All other reads use the
+ * client's observable timestamp: they see every commit of this client, but can miss the last
+ * seconds of other clients until {@link #catchUp} is called.
+ */
+final class StoreReader {
+
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Ignite's default of ten minutes would end a backup. */
+  private static final long SNAPSHOT_TIMEOUT_MS = Duration.ofDays(7).toMillis();
+
+  private final IgniteConnection connection;
+  private final String store;
+  private final @Nullable Transaction snapshot;
+  private volatile boolean closed;
+
+  StoreReader(IgniteConnection connection, String store) {
+    this(connection, store, null);
+  }
+
+  private StoreReader(IgniteConnection connection, String store, @Nullable Transaction snapshot) {
+    this.connection = connection;
+    this.store = store;
+    this.snapshot = snapshot;
+  }
+
+  String store() {
+    return store;
+  }
+
+  Optional<Tuple> get(IgniteTable table, Object... key) {
+    return read(
+        () -> Optional.ofNullable(connection.view(table).get(snapshot, table.key(store, key))));
+  }
+
+  /** Returns the rows that exist, in the order of their keys. */
+  List<Tuple> getAll(IgniteTable table, List<Tuple> keys) {
+    checkOpen();
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    if (keys.size() == 1) {
+      return read(
+          () -> Stream.ofNullable(connection.view(table).get(snapshot, keys.getFirst())).toList());
+    }
+    // Without a read-only transaction, Ignite would lock the rows.
+    return read(() ->
+        inSnapshot(reader ->
+            connection.view(table).getAll(reader.snapshot, keys).stream()
+                .filter(Objects::nonNull)
+                .toList()));
+  }
+
+  /** Runs a query whose first parameter is the name of the store. */
+  List<Tuple> query(String sql, Object... arguments) {
+    return read(() ->
+        connection.query(
+            snapshot, sql, Stream.concat(Stream.of(store), Stream.of(arguments)).toArray()));
+  }
+
+  /** Runs reads against one state of the store, which the first read determines. */
+  <T> T inSnapshot(Function<StoreReader, T> reads) {
+    checkOpen();
+    return snapshot != null
+        ? reads.apply(this)
+        : connection.inTransaction(
+            new TransactionOptions().readOnly(true).timeoutMillis(SNAPSHOT_TIMEOUT_MS),
+            transaction -> reads.apply(new StoreReader(connection, store, transaction)));
+  }
+
+  /**
+   * Makes all completed commits of other clients visible. Committing a read-write transaction
+   * advances the observable timestamp to the clock of the store's primary replica. The transaction
+   * locks only the queue id 0, which is never used.
+   */
+  void catchUp() {
+    boolean _ =
+        read(() ->
+            connection.inTransaction(
+                new TransactionOptions(),
+                transaction -> {
+                  boolean found =
+                      connection.view(MQ_QUEUE).contains(transaction, MQ_QUEUE.key(store, 0));
+                  transaction.commit();
+                  return found;
+                }));
+  }
+
+  void checkOpen() {
+    if (closed) {
+      throw new StorageException.Closed();
+    }
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  private <T> T read(Callable<T> request) {
+    return IgniteFailures.retry(
+        snapshot == null ? RETRY_TIMEOUT : Duration.ZERO,
+        () -> {
+          checkOpen();
+          return IgniteFailures.translate(request);
+        });
+  }
+}

@@ -1,0 +1,258 @@
+package io.escrowmq.storage.ignite;
+
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_STORE;
+import static io.escrowmq.storage.ignite.TestStore.append;
+import static io.escrowmq.storage.ignite.TestStore.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ignite.lang.IgniteException;
+import org.apache.ignite.table.RecordView;
+import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.TransactionOptions;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lost and late commits, paused servers, stale reads, and a store that goes back in time. */
+@Tag("ignite")
+class IgniteFaultsIT {
+
+  private static final Duration LONG = Duration.ofMinutes(5);
+
+  private TestStore store;
+  private TestStore proxied;
+  private CommitProxy proxy;
+  private IgniteConnection admin;
+
+  @BeforeEach
+  void connect(@TempDir Path directory) throws IOException {
+    store = TestStore.onSharedNode(directory);
+    proxy = new CommitProxy(store.settings().options().get("addresses"));
+    proxied = store.with("addresses", proxy.address());
+    admin = new IgniteConnection(store.options());
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    admin.close();
+    proxy.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LOSE_REQUEST", "LOSE_RESPONSE"})
+  void aCommitWhoseConnectionIsLostIsAppliedOnce(CommitProxy.Fault fault) {
+    try (Storage storage = proxied.open()) {
+      proxy.inject(fault);
+      assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
+      proxy.awaitFault();
+      append(storage, "m1").join();
+      assertThat(texts(storage)).containsExactly("m0", "m1");
+    }
+  }
+
+  /** Ignite responds to such a commit without an error. */
+  @Test
+  void aCommitThatArrivesAfterTheTimeoutIsRepeated() {
+    try (Storage storage = proxied.open()) {
+      proxy.inject(CommitProxy.Fault.DELAY_REQUEST);
+      CompletableFuture<WriteReceipt> late = append(storage, "m0");
+      proxy.awaitFault();
+      Awaitility.await("the release of the transaction's locks")
+          .atMost(LONG)
+          .ignoreExceptionsInstanceOf(IgniteException.class)
+          .until(() ->
+              admin.inTransaction(
+                  new TransactionOptions(),
+                  transaction -> admin.view(MQ_STORE).contains(transaction, storeKey())));
+      proxy.resume();
+
+      assertThat(late.join().outcome(0).queueOffset()).isZero();
+      assertThat(texts(storage)).containsExactly("m0");
+    }
+  }
+
+  @Test
+  void aServerThatPausesBeforeItsCommitIsReplacedAndLearnsThatNothingWasWritten() {
+    try (SharedStore one = proxied.share();
+        SharedStore two = store.share();
+        Storage paused =
+            one.open(one.leases().acquire(0, "paused", LONG.negated()).orElseThrow())) {
+      append(paused, "m0").join();
+      proxy.inject(CommitProxy.Fault.DELAY_REQUEST);
+      CompletableFuture<WriteReceipt> late = append(paused, "late");
+      proxy.awaitFault();
+      try (Storage successor = two.open(two.leases().acquire(0, "successor", LONG).orElseThrow())) {
+        append(successor, "m1").join();
+        proxy.resume();
+
+        assertThatThrownBy(late::join).hasCauseInstanceOf(StorageException.Overloaded.class);
+        assertThat(paused.maintenance().health().reason()).contains("taken the store over");
+        assertThat(texts(successor)).containsExactly("m0", "m1");
+      }
+    }
+  }
+
+  @Test
+  void anotherServerReadsEachAcknowledgedRowAtOnce() {
+    try (SharedStore one = store.share();
+        SharedStore two = store.share();
+        Storage storage = one.open(one.leases().acquire(0, "a", LONG).orElseThrow())) {
+      List<Bytes> keys = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        keys.add(Bytes.utf8("k" + i));
+        storage
+            .write(WriteBatch.of(new Mutation.Put("t", keys.getLast(), Bytes.EMPTY)))
+            .toCompletableFuture()
+            .join();
+        assertThat(
+                i % 2 == 0
+                    ? two.tables(0).scan("t", Bytes.EMPTY, Optional.empty(), 100)
+                    : two.tables(0).getAll("t", keys).values())
+            .hasSameSizeAs(keys);
+      }
+    }
+  }
+
+  @Test
+  void expiredLeasesAreLeftToTheirOwnersAfterAnOutage() {
+    ManualTimeSource time = new ManualTimeSource();
+    ServerRegister.ServerState self = new ServerRegister.ServerState("b", "b:1", "", true);
+    try (SharedStore shared =
+        new IgniteStorageProvider()
+            .share(store.settings(), new StorageContext(time, Disk.real()), 1)
+            .orElseThrow()) {
+      assertThat(shared.leases().acquire(0, "a", LONG.negated())).isPresent();
+      shared.register().announce(self, LONG);
+      time.advance(LONG);
+      for (int third = 0; third < 3; third++) {
+        shared.register().announce(self, LONG);
+        assertThat(shared.leases().acquire(0, "b", LONG)).isEmpty();
+        time.advance(LONG.dividedBy(3));
+      }
+      assertThat(shared.leases().acquire(0, "b", LONG)).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lostCommitsAreRecorded(boolean whileOpen) {
+
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+    }
+    long lostPosition;
+    Tuple earlier = admin.view(MQ_STORE).get(null, storeKey());
+    try (Storage storage = store.open()) {
+      lostPosition = append(storage, "lost").join().outcome(0).position();
+      if (whileOpen) {
+        rewind(earlier);
+        TestStore.awaitHealth(storage, StorageHealth::needsReopen);
+      }
+    }
+    if (!whileOpen) {
+      rewind(earlier);
+    }
+
+    try (Storage storage = store.open()) {
+      assertThat(
+              RewindRows.decode(
+                  storage.tables().scan(RewindRows.TABLE, Bytes.EMPTY, Optional.empty(), 10)))
+          .singleElement()
+          .satisfies(rewind -> {
+            assertThat(rewind.exact()).isEqualTo(whileOpen);
+            assertThat(rewind.lostOffsets()).isEqualTo(Map.of(TestStore.QUEUE, "1-1"));
+          });
+      assertThat(append(storage, "m1").join().outcome(0).position()).isGreaterThan(lostPosition);
+      assertThat(texts(storage)).containsExactly("m0", "m1");
+    }
+  }
+
+  @Test
+  void aChangedBodyIsReportedAsCorrupt() {
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      RecordView<Tuple> messages = admin.view(MQ_MESSAGE);
+      messages.upsert(
+          null,
+          messages
+              .get(null, MQ_MESSAGE.key(store.options().store(), 1, 0L))
+              .set("body", new byte[2]));
+      append(storage, "m1").join();
+      assertThatThrownBy(storage.maintenance()::verify)
+          .isInstanceOf(StorageException.Corrupt.class)
+          .hasMessageContaining("position 1");
+    }
+  }
+
+  @Test
+  void settingsThatDoNotFitTheStoreAreRefused() {
+    store.open().close();
+    assertThatThrownBy(store::share).hasMessageContaining("created without shards");
+    assertThatThrownBy(store.with("replicas", "3")::open)
+        .hasMessageContaining("1 replicas instead of 3");
+    assertThatThrownBy(store.with("partitions", "9")::open)
+        .hasMessageContaining("has 2 partitions");
+    assertThatThrownBy(store.with("schema", "other").with("replicas", "3")::open)
+        .hasMessageContaining("too few for 3 replicas");
+
+    TestStore sharded = store.with("store", store.options().store() + "s");
+    sharded.share().close();
+    assertThatThrownBy(sharded::open).hasMessageContaining("has shards");
+
+    admin
+        .view(MQ_STORE)
+        .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("format_version", 2));
+    assertThatThrownBy(store::open).hasMessageContaining("has the format 2");
+  }
+
+  @Test
+  void aZoneThatPrefersAvailabilityIsRefused() {
+    admin.executeScript(
+        """
+        create zone if not exists lossy (partitions 1, consistency mode 'HIGH_AVAILABILITY') storage profiles ['default'];
+        create schema if not exists lossy;
+        create table if not exists lossy.mq_store (store varchar primary key, owner varchar) zone lossy;
+        """);
+    assertThatThrownBy(store.with("schema", "lossy")::open)
+        .hasMessageContaining("HIGH_AVAILABILITY");
+  }
+
+  private void rewind(Tuple storeRow) {
+    assertThat(admin.view(MQ_MESSAGE).delete(null, MQ_MESSAGE.key(store.options().store(), 1, 1L)))
+        .isTrue();
+    admin.view(MQ_STORE).upsert(null, storeRow);
+  }
+
+  private Tuple storeKey() {
+    return MQ_STORE.key(store.options().store());
+  }
+}

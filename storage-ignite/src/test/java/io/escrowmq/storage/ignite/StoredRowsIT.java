@@ -1,0 +1,195 @@
+package io.escrowmq.storage.ignite;
+
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_ROW;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_STORE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_TRIM;
+import static io.escrowmq.storage.ignite.TestStore.QUEUE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.ScratchStores;
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fixes the stored format, and verifies that deletions leave no rows behind. */
+@Tag("ignite")
+class StoredRowsIT {
+
+  private static final Set<String> VARYING_COLUMNS =
+      Set.of("STORE", "ATTEMPT", "PREVIOUS_OWNER", "UNTIL_MS");
+
+  private final ManualTimeSource time = new ManualTimeSource();
+  private final IgniteStorageProvider provider = new IgniteStorageProvider();
+  private TestStore store;
+
+  @BeforeEach
+  void name(@TempDir Path directory) {
+    store = TestStore.onSharedNode(directory);
+  }
+
+  /** A change of the expected rows needs a new format version and a migration. */
+  @Test
+  void rowsHaveFormatOne() throws IOException {
+    fill(store).close();
+    TestStore sharded = store.with("store", store.options().store() + "s");
+    try (SharedStore shared = sharded.share()) {
+      assertThat(shared.leases().acquire(0, "a", Duration.ofMinutes(1))).isPresent();
+      shared
+          .register()
+          .announce(
+              new ServerRegister.ServerState("a", "a:9876", "a:8080", true), Duration.ofMinutes(1));
+    }
+    try (InputStream expected = getClass().getResourceAsStream("format-1.txt")) {
+      assertThat(describe(store) + describe(sharded))
+          .isEqualTo(new String(expected.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void retentionDeletesBodiesKeysAndDecisions() {
+    try (Storage storage = fill(store)) {
+      write(storage, new Mutation.Discard(new HoldId(-1, 3)));
+      time.advance(Duration.ofDays(8));
+      storage.maintenance().retain();
+      assertThat(storage.maintenance().statistics())
+          .containsEntry("visible-messages", 0L)
+          .containsEntry("visible-bytes", 0L);
+    }
+    assertThat(store.rows()).containsOnlyKeys(MQ_STORE, MQ_QUEUE, MQ_ROW);
+  }
+
+  @Test
+  void trimsAndRetentionContinueBeyondOnePage() {
+    try (Storage storage = fill(store)) {
+      write(
+          storage,
+          Collections.nCopies(1_200, new Mutation.Append(QUEUE, message(1)))
+              .toArray(Mutation[]::new));
+      write(storage, new Mutation.Trim(QUEUE, 602));
+      storage.maintenance().retain();
+      assertThat(storage.maintenance().statistics()).containsEntry("visible-messages", 600L);
+      time.advance(Duration.ofDays(8));
+      storage.maintenance().retain();
+    }
+    assertThat(store.rows()).doesNotContainKeys(MQ_MESSAGE, MQ_MESSAGE_KEY, MQ_TRIM);
+    try (Storage storage = store.open()) {
+      assertThat(storage.log().bounds(QUEUE)).isEqualTo(new QueueBounds(1_202, 1_202));
+    }
+  }
+
+  @Test
+  void aScratchStoreIsDeletedWithoutTouchingTheConfiguredStore() {
+    fill(store).close();
+    String before = describe(store);
+    ScratchStores scratch = provider.scratchStores().orElseThrow();
+    Map<String, String> options = store.settings().options();
+    String name = "mq_check_" + store.options().store().substring(0, 9);
+    TestStore temporary =
+        new TestStore(store.settings().withOptions(scratch.create(name, options)));
+    assertThat(provider.exists(temporary.settings())).isFalse();
+    fill(temporary).close();
+    assertThatThrownBy(() -> scratch.create(name, options)).hasMessageContaining("already has");
+
+    scratch.delete(name, options);
+
+    assertThat(temporary.rows()).isEmpty();
+    assertThat(describe(store)).isEqualTo(before);
+  }
+
+  private Storage fill(TestStore target) {
+    Storage storage = provider.open(target.settings(), new StorageContext(time, Disk.real()));
+    write(
+        storage,
+        new Mutation.Append(QUEUE, message(2)),
+        hold(1),
+        hold(2),
+        hold(3),
+        new Mutation.Put("topics", Bytes.utf8("k"), Bytes.utf8("v")));
+    write(
+        storage,
+        new Mutation.Release(new HoldId(-1, 1)),
+        new Mutation.Discard(new HoldId(-1, 2)),
+        new Mutation.Trim(QUEUE, 1));
+    return storage;
+  }
+
+  private static Mutation hold(int id) {
+    return new Mutation.Hold(
+        new HoldId(-1, id), QUEUE, message(20_000), HoldKind.DELAY, 77, Bytes.utf8("a"));
+  }
+
+  private static Message message(int bodyBytes) {
+    return new MessageBuilder()
+        .queue(QUEUE)
+        .flag(3)
+        .bornTimeMs(5)
+        .body(new byte[bodyBytes])
+        .propertiesText(
+            MessageProperties.format(
+                new TreeMap<>(
+                    Map.of("KEYS", "k1 k2", "TAGS", "paid", "UNIQ_KEY", "u" + bodyBytes))))
+        .build();
+  }
+
+  private static void write(Storage storage, Mutation... mutations) {
+    storage.write(WriteBatch.of(mutations)).toCompletableFuture().join();
+  }
+
+  private static String describe(TestStore target) {
+    StringBuilder text = new StringBuilder();
+    target
+        .rows()
+        .forEach((table, rows) ->
+            rows.forEach(row -> {
+              text.append(table);
+              for (int i = 0; i < row.columnCount(); i++) {
+                text.append(' ')
+                    .append(row.columnName(i))
+                    .append('=')
+                    .append(
+                        VARYING_COLUMNS.contains(row.columnName(i)) ? "*" : literal(row.value(i)));
+              }
+              text.append('\n');
+            }));
+    return text.toString();
+  }
+
+  private static String literal(Object value) {
+    return switch (value) {
+      case byte[] bytes ->
+          bytes.length > 100 ? "byte[" + bytes.length + "]" : "0x" + Bytes.wrap(bytes);
+      case String text -> "'" + text + "'";
+      case Long number -> number + "L";
+      case null, default -> String.valueOf(value);
+    };
+  }
+}
