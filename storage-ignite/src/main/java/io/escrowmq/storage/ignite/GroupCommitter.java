@@ -53,6 +53,7 @@ final class GroupCommitter {
   /** Takes the store unless the check throws, and fills the caches. */
   void open(Consumer<StoreRow> check) {
     caches.heads().publish(claim(check));
+    caches.holdCounts().load(reader, session.committed());
     rewinds.sessionStarted(session.committed().counters().mark());
   }
 
@@ -86,6 +87,7 @@ final class GroupCommitter {
           e.getMessage());
     }
     queues.onCommitted(group.overlay, session.committed());
+    caches.holdCounts().onCommitted(group.overlay);
     group.overlay.publish(caches.tail(), caches.dueTimes());
     rewinds.committed(group.overlay.counters.mark());
   }

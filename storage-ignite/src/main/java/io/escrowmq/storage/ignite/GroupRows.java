@@ -56,6 +56,7 @@ final class GroupRows {
     overlay.visible.forEach(this::writeMessage);
     overlay.ids.forEach(this::writeHold);
     overlay.ids.forEach(this::writeDecision);
+    caches.holdCounts().write(overlay, changes);
     overlay.rows.forEach(this::writeRow);
     for (Head head : overlay.heads.values()) {
       if (head.isTrimmed()) {

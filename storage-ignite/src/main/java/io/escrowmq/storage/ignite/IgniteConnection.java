@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.ignite.client.BasicAuthenticator;
 import org.apache.ignite.client.IgniteClient;
@@ -25,7 +26,7 @@ final class IgniteConnection implements AutoCloseable {
   /** How long a start waits for nodes, for primary replicas and for the locks of a former owner. */
   static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final long OPERATION_TIMEOUT_MS = 60_000;
+  static final long OPERATION_TIMEOUT_MS = 60_000;
   private static final long PROBE_INTERVAL_MS = 2_000;
 
   private final IgniteClient client;
@@ -89,8 +90,16 @@ final class IgniteConnection implements AutoCloseable {
   }
 
   /** Runs a query. Without a transaction, the query reads a snapshot and takes no locks. */
-  List<Tuple> query(@Nullable Transaction transaction, String sql, Object... arguments) {
-    Statement statement = client.sql().statementBuilder().query(sql).defaultSchema(schema).build();
+  List<Tuple> query(
+      @Nullable Transaction transaction, long timeoutMs, String sql, Object... arguments) {
+    Statement statement =
+        client
+            .sql()
+            .statementBuilder()
+            .query(sql)
+            .defaultSchema(schema)
+            .queryTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+            .build();
     return IgniteFailures.translate(() -> {
       try (ResultSet<SqlRow> result = client.sql().execute(transaction, statement, arguments)) {
         List<Tuple> rows = new ArrayList<>();
@@ -102,7 +111,10 @@ final class IgniteConnection implements AutoCloseable {
 
   /** Returns the time of any node. Ignite itself requires the nodes' clocks to agree. */
   long clockMs() {
-    return query(null, "select current_timestamp").getFirst().timestampValue(0).toEpochMilli();
+    return query(null, OPERATION_TIMEOUT_MS, "select current_timestamp")
+        .getFirst()
+        .timestampValue(0)
+        .toEpochMilli();
   }
 
   void executeScript(String script) {

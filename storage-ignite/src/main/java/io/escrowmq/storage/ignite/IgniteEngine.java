@@ -71,12 +71,13 @@ final class IgniteEngine implements AutoCloseable {
       Claim claim) {
     this.cluster = cluster;
     this.durability = settings.durability();
-    this.reader = new StoreReader(cluster.connection(), options.store());
+    LockingQueries queries = new LockingQueries(cluster.connection());
+    this.reader = new StoreReader(cluster.connection(), options.store(), queries);
     StoreCaches caches = new StoreCaches(options.tailCacheBytes(), new StoredDecisions());
     LastCommitFile file =
         new LastCommitFile(settings.directory(), options.schema() + "." + options.store());
     this.rewinds = new RewindDetector(file, claim.observed, caches.heads(), time);
-    StoreSession session = new StoreSession(cluster.connection(), reader);
+    StoreSession session = new StoreSession(cluster.connection(), reader, queries);
     GroupCommitter committer =
         new GroupCommitter(session, reader, caches, rewinds, claim.leaseCheck);
     committer.open(claim.ownerCheck);

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.ignite.table.Tuple;
 
 /** Reads held messages and decisions. */
@@ -110,7 +109,7 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
 
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
-    List<Tuple> rows = reader.query(SCAN, kind.code(), cursor(after), scanLimit);
+    List<Tuple> rows = reader.query(MQ_HOLD, SCAN, kind.code(), cursor(after), scanLimit);
     return new Matches(
         rows.stream()
             .filter(row ->
@@ -125,6 +124,7 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
     return reader
         .query(
+            MQ_DECISION,
             "select /*+ force_index(mq_decision_pk) */ * from mq_decision where store = ?"
                 + " and hold_id > ? and decided_ms >= ? order by store, hold_id limit ?",
             cursor(after),
@@ -137,22 +137,12 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return reader
-        .query(
-            "select /*+ force_index(mq_hold_kind) */ kind, queue_id, count(*) from mq_hold"
-                + " where store = ? group by kind, queue_id")
-        .stream()
-        .collect(
-            Collectors.toMap(
-                row ->
-                    new HoldGroup(
-                        HoldKind.ofCode(row.intValue("kind")), caches.queueOf(reader, row).topic()),
-                row -> row.longValue(2),
-                Long::sum));
+    reader.checkOpen();
+    return caches.holdCounts().all();
   }
 
   private List<HoldEntry> entries(String sql, Object... arguments) {
-    return reader.query(sql, arguments).stream().map(this::entry).toList();
+    return reader.query(MQ_HOLD, sql, arguments).stream().map(this::entry).toList();
   }
 
   private static String cursor(Optional<HoldId> after) {

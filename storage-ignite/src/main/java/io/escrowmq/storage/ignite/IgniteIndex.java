@@ -1,11 +1,11 @@
 package io.escrowmq.storage.ignite;
 
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
 
 import io.escrowmq.database.store.HashedIndex;
 import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageIndex;
 import java.util.List;
 import org.apache.ignite.table.Tuple;
 
@@ -28,24 +28,41 @@ record IgniteIndex(StoreReader reader, StoreCaches caches) implements HashedInde
 
   @Override
   public List<Message> page(Query query, long hash, long below, int limit) {
-    boolean byKey = query.field() == MessageIndex.Field.KEY;
-    return reader.inSnapshot(snapshot -> {
-      List<Tuple> keys =
-          snapshot
-              .query(
-                  byKey ? BY_KEY : BY_UNIQUE_ID,
-                  byKey ? hash : MessageColumns.uniqueHash(query.topic(), query.value()),
+    List<Tuple> keys = keys(reader, query, hash, below, limit);
+    List<Message> messages = messages(reader, keys);
+    // A deletion between the two reads must not shorten the page, which would end the search.
+    return messages.size() == keys.size()
+        ? messages
+        : reader.inSnapshot(
+            snapshot -> messages(snapshot, keys(snapshot, query, hash, below, limit)));
+  }
+
+  private static List<Tuple> keys(
+      StoreReader source, Query query, long hash, long below, int limit) {
+    List<Tuple> rows =
+        switch (query.field()) {
+          case KEY ->
+              source.query(
+                  MQ_MESSAGE_KEY, BY_KEY, hash, below, query.fromMs(), query.toMs(), limit);
+          case UNIQUE_ID ->
+              source.query(
+                  MQ_MESSAGE,
+                  BY_UNIQUE_ID,
+                  MessageColumns.uniqueHash(query.topic(), query.value()),
                   below,
                   query.fromMs(),
                   query.toMs(),
-                  limit)
-              .stream()
-              .map(row -> MQ_MESSAGE.key(reader.store(), row.intValue(0), row.longValue(1)))
-              .toList();
-      return snapshot.getAll(MQ_MESSAGE, keys).stream()
-          .flatMap(row ->
-              MessageColumns.readVisible(snapshot, row, caches.queueOf(snapshot, row)).stream())
-          .toList();
-    });
+                  limit);
+        };
+    return rows.stream()
+        .map(row -> MQ_MESSAGE.key(source.store(), row.intValue(0), row.longValue(1)))
+        .toList();
+  }
+
+  private List<Message> messages(StoreReader source, List<Tuple> keys) {
+    return source.getAll(MQ_MESSAGE, keys).stream()
+        .flatMap(
+            row -> MessageColumns.readVisible(source, row, caches.queueOf(source, row)).stream())
+        .toList();
   }
 }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.ignite.table.Tuple;
 
 /**
@@ -24,6 +23,13 @@ final class IgniteLeases implements ShardLeases {
   private final ShardObserver observer;
 
   private record LeaseRow(ShardLease lease, String address, long untilMs) {
+
+    static LeaseRow of(Tuple row) {
+      return new LeaseRow(
+          new ShardLease(row.intValue("shard"), row.stringValue("server"), row.longValue("epoch")),
+          row.stringValue("address"),
+          row.longValue("until_ms"));
+    }
 
     static LeaseRow free(int shard, long epoch) {
       return new LeaseRow(new ShardLease(shard, "", epoch), "", 0);
@@ -52,10 +58,8 @@ final class IgniteLeases implements ShardLeases {
   public List<ShardState> shards() {
     long nowMs = connection.clockMs();
     List<ShardState> shards =
-        Stream.iterate(0, shard -> shard + 1)
-            .map(this::read)
-            .takeWhile(Optional::isPresent)
-            .map(Optional::orElseThrow)
+        reader.getNumbered(MQ_LEASE).stream()
+            .map(LeaseRow::of)
             .map(row ->
                 new ShardState(
                     row.lease.shard(),
@@ -117,16 +121,9 @@ final class IgniteLeases implements ShardLeases {
   }
 
   private Optional<LeaseRow> read(int shard) {
-    return reader
-        .get(MQ_LEASE, shard)
-        .map(row ->
-            new LeaseRow(
-                new ShardLease(shard, row.stringValue("server"), row.longValue("epoch")),
-                row.stringValue("address"),
-                row.longValue("until_ms")));
+    return reader.get(MQ_LEASE, shard).map(LeaseRow::of);
   }
 
-  /** Compares under a lock in Ignite. */
   private boolean replace(LeaseRow expected, LeaseRow next) {
     return IgniteFailures.translate(
         () -> connection.view(MQ_LEASE).replace(null, toTuple(expected), toTuple(next)));

@@ -89,6 +89,7 @@ final class IgniteLog extends CachingLog {
   public Optional<Message> at(long position) {
     return reader
         .query(
+            MQ_MESSAGE,
             "select /*+ force_index(mq_message_position) */ * from mq_message"
                 + " where store = ? and store_position = ?",
             position)

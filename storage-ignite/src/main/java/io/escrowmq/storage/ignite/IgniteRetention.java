@@ -99,6 +99,7 @@ final class IgniteRetention {
     Iterator<Tuple> ranges =
         reader
             .query(
+                MQ_TRIM,
                 "select /*+ force_index(mq_trim_pk) */ * from mq_trim where store = ? limit ?",
                 PAGE_ROWS)
             .iterator();
@@ -159,6 +160,7 @@ final class IgniteRetention {
     List<Tuple> expired = new ArrayList<>();
     for (Tuple row :
         reader.query(
+            MQ_MESSAGE,
             "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position,"
                 + " store_ms, size_bytes, unique_hash, properties, body_id from mq_message"
                 + " where store = ? and store_position > ? order by store, store_position limit ?",
@@ -192,6 +194,7 @@ final class IgniteRetention {
     long beforeMs = caches.decisions().sinceMs();
     List<Tuple> rows =
         reader.query(
+            MQ_DECISION,
             "select /*+ force_index(mq_decision_time) */ hold_id, decided_ms from mq_decision where"
                 + " store = ? and decided_ms >= ? and decided_ms < ? order by store, decided_ms limit ?",
             decisionsFromMs,

@@ -34,7 +34,9 @@ final class IgniteSchema {
 
   /** Throws if the zone of the tables is weaker than configured, or differs from the settings. */
   static void checkZone(IgniteConnection connection, IgniteOptions options) {
-    connection.query(null, ZONE, options.schema()).forEach(row -> checkZone(row, options.zone()));
+    connection
+        .query(null, IgniteConnection.OPERATION_TIMEOUT_MS, ZONE, options.schema())
+        .forEach(row -> checkZone(row, options.zone()));
   }
 
   private static void checkZone(Tuple row, IgniteOptions.Zone wanted) {

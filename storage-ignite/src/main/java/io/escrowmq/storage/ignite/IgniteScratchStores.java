@@ -36,7 +36,7 @@ final class IgniteScratchStores implements ScratchStores {
   public void delete(String name, Map<String, String> options) {
     try (IgniteConnection connection = new IgniteConnection(IgniteOptions.of(options))) {
       if (connection.hasTables()) {
-        StoreReader reader = new StoreReader(connection, name);
+        StoreReader reader = new StoreReader(connection, name, new LockingQueries(connection));
         reader.catchUp();
         for (IgniteTable table : IgniteTable.values()) {
           deleteRows(connection, reader, table);
@@ -45,7 +45,7 @@ final class IgniteScratchStores implements ScratchStores {
     }
   }
 
-  /** Deletes by key, because the scan of a DELETE statement would lock the rows of other stores. */
+  /** Deletes in pages, because one DELETE statement could exceed the limits of a transaction. */
   private static void deleteRows(
       IgniteConnection connection, StoreReader reader, IgniteTable table) {
     String index =
@@ -59,6 +59,7 @@ final class IgniteScratchStores implements ScratchStores {
     List<Tuple> keys =
         reader
             .query(
+                table,
                 "select /*+ force_index(%s) */ store%s from %s where store = ?"
                     .formatted(index, columns, table))
             .stream()

@@ -3,18 +3,23 @@ package io.escrowmq.storage.ignite;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_SERVER;
 
 import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.ignite.table.Tuple;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code mq_server}. Thread-safe. */
+/**
+ * The table {@code mq_server}. Servers occupy numbered slots, which can be read without SQL, and
+ * reuse the slots of expired servers. Thread-safe.
+ */
 final class IgniteServerRegister implements ServerRegister {
 
-  private static final Duration EXPIRED_ROW_RETENTION = Duration.ofDays(1);
+  private static final int MAX_ATTEMPTS = 100;
 
   private final IgniteConnection connection;
   private final StoreReader reader;
@@ -33,7 +38,7 @@ final class IgniteServerRegister implements ServerRegister {
   @Override
   public List<ServerState> servers() {
     long nowMs = connection.clockMs();
-    return rows().stream()
+    return reader.getNumbered(MQ_SERVER).stream()
         .filter(row -> row.longValue("until_ms") > nowMs)
         .map(row ->
             new ServerState(
@@ -41,21 +46,18 @@ final class IgniteServerRegister implements ServerRegister {
                 row.stringValue("address"),
                 row.stringValue("http_address"),
                 row.booleanValue("takes_shards")))
+        .sorted(Comparator.comparing(ServerState::name))
         .toList();
   }
 
   @Override
   public void announce(ServerState self, Duration timeToLive) {
-    Tuple row =
-        MQ_SERVER
-            .key(reader.store(), self.name())
-            .set("address", self.address())
-            .set("http_address", self.http())
-            .set("takes_shards", self.takesShards())
-            .set("until_ms", connection.clockMs() + timeToLive.toMillis());
-    var _ =
-        IgniteFailures.translate(
-            () -> Optional.ofNullable(connection.view(MQ_SERVER).getAndUpsert(null, row)));
+    for (int attempt = 1; !tryOccupySlot(self, timeToLive); attempt++) {
+      if (attempt == MAX_ATTEMPTS) {
+        throw StorageException.retriable(
+            "other servers keep taking the free rows of mq_server", "Start fewer servers at once.");
+      }
+    }
     long nowMs = time.steadyMs();
     Announcement previous = Objects.requireNonNullElse(last, new Announcement(nowMs, nowMs));
     last =
@@ -74,22 +76,36 @@ final class IgniteServerRegister implements ServerRegister {
     return known == null || (nowMs >= known.takeoverFromMs && nowMs <= known.freshUntilMs);
   }
 
-  /** Also deletes the rows of servers that were killed long ago. */
   @Override
   public void leave(String server) {
-    long expiredBeforeMs = connection.clockMs() - EXPIRED_ROW_RETENTION.toMillis();
-    List<Tuple> keys =
-        rows().stream()
-            .filter(row ->
-                row.stringValue("server").equals(server)
-                    || row.longValue("until_ms") < expiredBeforeMs)
-            .map(row -> MQ_SERVER.key(reader.store(), row.stringValue("server")))
-            .toList();
-    var _ = IgniteFailures.translate(() -> connection.view(MQ_SERVER).deleteAll(null, keys));
+    for (Tuple row : reader.getNumbered(MQ_SERVER)) {
+      if (row.stringValue("server").equals(server)) {
+        boolean _ =
+            IgniteFailures.translate(() ->
+                connection.view(MQ_SERVER).replace(null, row, Tuple.copy(row).set("until_ms", 0L)));
+      }
+    }
   }
 
-  private List<Tuple> rows() {
-    reader.catchUp();
-    return reader.query("select * from mq_server where store = ? order by server");
+  private boolean tryOccupySlot(ServerState self, Duration timeToLive) {
+    List<Tuple> rows = reader.getNumbered(MQ_SERVER);
+    long nowMs = connection.clockMs();
+    Optional<Tuple> reused =
+        rows.stream()
+            .filter(row -> row.stringValue("server").equals(self.name()))
+            .findFirst()
+            .or(() -> rows.stream().filter(row -> row.longValue("until_ms") <= nowMs).findFirst());
+    Tuple next =
+        MQ_SERVER
+            .key(reader.store(), reused.map(row -> row.intValue("slot")).orElse(rows.size()))
+            .set("server", self.name())
+            .set("address", self.address())
+            .set("http_address", self.http())
+            .set("takes_shards", self.takesShards())
+            .set("until_ms", nowMs + timeToLive.toMillis());
+    return IgniteFailures.translate(() ->
+        reused.isPresent()
+            ? connection.view(MQ_SERVER).replace(null, reused.get(), next)
+            : connection.view(MQ_SERVER).insert(null, next));
   }
 }

@@ -24,7 +24,9 @@ record IgniteSnapshots(StoreReader live, StoredDecisions decisions, ReceiptDispa
     return live.inSnapshot(reader -> {
       StoreCaches caches = new StoreCaches(0, decisions);
       try {
-        caches.heads().publish(new QueueRows().load(reader, StoreRow.read(reader)));
+        StoreRow store = StoreRow.read(reader);
+        caches.heads().publish(new QueueRows().load(reader, store));
+        caches.holdCounts().load(reader, store);
         return reads.apply(
             new SnapshotView(
                 new IgniteLog(reader, caches, receipts, () -> StorageHealth.UP),

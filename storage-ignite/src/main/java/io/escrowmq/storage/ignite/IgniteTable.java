@@ -11,10 +11,11 @@ enum IgniteTable {
   MQ_BODY("body_id"),
   MQ_TRIM("queue_id", "end_offset"),
   MQ_HOLD("hold_id"),
+  MQ_HOLD_COUNT("kind", "topic"),
   MQ_DECISION("hold_id"),
   MQ_ROW("table_name", "row_key"),
   MQ_LEASE("shard"),
-  MQ_SERVER("server"),
+  MQ_SERVER("slot"),
   MQ_STORE;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.

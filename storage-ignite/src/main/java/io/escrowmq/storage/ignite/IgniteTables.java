@@ -56,8 +56,8 @@ record IgniteTables(StoreReader reader, boolean foreign) implements Tables {
         KeyRanges.successor(prefix)
             .map(end ->
                 reader.query(
-                    select + " and row_key < ?" + ORDER, table, from, end.toArray(), limit))
-            .orElseGet(() -> reader.query(select + ORDER, table, from, limit));
+                    MQ_ROW, select + " and row_key < ?" + ORDER, table, from, end.toArray(), limit))
+            .orElseGet(() -> reader.query(MQ_ROW, select + ORDER, table, from, limit));
     return rows.stream().map(IgniteTables::row).toList();
   }
 
@@ -73,7 +73,10 @@ record IgniteTables(StoreReader reader, boolean foreign) implements Tables {
   private Optional<String> nameAfter(String table) {
     return reader
         .query(
-            SELECT + "table_name from mq_row where store = ? and table_name > ?" + ORDER, table, 1)
+            MQ_ROW,
+            SELECT + "table_name from mq_row where store = ? and table_name > ?" + ORDER,
+            table,
+            1)
         .stream()
         .findFirst()
         .map(row -> row.stringValue(0));

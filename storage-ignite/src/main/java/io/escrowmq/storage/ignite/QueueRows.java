@@ -1,5 +1,6 @@
 package io.escrowmq.storage.ignite;
 
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
 
 import io.escrowmq.database.store.rows.QueueHead;
@@ -31,12 +32,14 @@ final class QueueRows {
     Map<Integer, Long> ends = new HashMap<>();
     reader
         .query(
+            MQ_MESSAGE,
             "select /*+ force_index(mq_message_position) */ queue_id, queue_offset from mq_message"
                 + " where store = ? and store_position > ?",
             store.headsPosition())
         .forEach(row -> ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max));
     for (Tuple row :
-        reader.query("select /*+ force_index(mq_queue_pk) */ * from mq_queue where store = ?")) {
+        reader.query(
+            MQ_QUEUE, "select /*+ force_index(mq_queue_pk) */ * from mq_queue where store = ?")) {
       int id = row.intValue("queue_id");
       QueueId queue = name(row);
       QueueHead head =

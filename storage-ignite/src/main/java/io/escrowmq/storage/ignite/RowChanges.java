@@ -2,8 +2,10 @@ package io.escrowmq.storage.ignite;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ignite.table.Tuple;
 import org.apache.ignite.tx.Transaction;
@@ -29,6 +31,12 @@ final class RowChanges {
 
   void delete(IgniteTable table, Object... key) {
     var _ = add(deletes, table, key);
+  }
+
+  Set<IgniteTable> tables() {
+    Set<IgniteTable> tables = new HashSet<>(upserts.keySet());
+    tables.addAll(deletes.keySet());
+    return tables;
   }
 
   int size() {

@@ -12,10 +12,19 @@ import org.apache.ignite.table.Tuple;
 
 /** The state that readers share with the writer. No other server writes, so it stays current. */
 record StoreCaches(
-    QueueHeadCache heads, TailCache tail, DueTimeLowerBounds dueTimes, StoredDecisions decisions) {
+    QueueHeadCache heads,
+    TailCache tail,
+    DueTimeLowerBounds dueTimes,
+    HoldCounts holdCounts,
+    StoredDecisions decisions) {
 
   StoreCaches(long tailBytes, StoredDecisions decisions) {
-    this(new QueueHeadCache(), new TailCache(tailBytes), new DueTimeLowerBounds(), decisions);
+    this(
+        new QueueHeadCache(),
+        new TailCache(tailBytes),
+        new DueTimeLowerBounds(),
+        new HoldCounts(),
+        decisions);
   }
 
   /**

@@ -16,7 +16,7 @@ import org.apache.ignite.tx.TransactionOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of one store without taking locks. Thread-safe.
+ * Reads the rows of one store. Thread-safe.
  *
  * <p>Outside a snapshot, {@link #get} returns the newest committed row. All other reads use the
  * client's observable timestamp: they see every commit of this client, but can miss the last
@@ -32,13 +32,27 @@ final class StoreReader {
   private final IgniteConnection connection;
   private final String store;
   private final @Nullable Transaction snapshot;
+  private final @Nullable LockingQueries locking;
   private volatile boolean closed;
 
   StoreReader(IgniteConnection connection, String store) {
-    this(connection, store, null);
+    this(connection, store, null, null);
   }
 
-  private StoreReader(IgniteConnection connection, String store, @Nullable Transaction snapshot) {
+  /**
+   * Creates the reader of a store's owner. Only the owner may take locks, so that a paused server
+   * cannot block the shards of other servers.
+   */
+  StoreReader(IgniteConnection connection, String store, LockingQueries locking) {
+    this(connection, store, null, locking);
+  }
+
+  private StoreReader(
+      IgniteConnection connection,
+      String store,
+      @Nullable Transaction snapshot,
+      @Nullable LockingQueries locking) {
+    this.locking = locking;
     this.connection = connection;
     this.store = store;
     this.snapshot = snapshot;
@@ -71,11 +85,24 @@ final class StoreReader {
                 .toList()));
   }
 
+  /** Returns the rows of a table whose keys are the numbers from 0, without gaps. */
+  List<Tuple> getNumbered(IgniteTable table) {
+    return Stream.iterate(0, number -> number + 1)
+        .map(number -> get(table, number))
+        .takeWhile(Optional::isPresent)
+        .map(Optional::orElseThrow)
+        .toList();
+  }
+
   /** Runs a query whose first parameter is the name of the store. */
-  List<Tuple> query(String sql, Object... arguments) {
-    return read(() ->
-        connection.query(
-            snapshot, sql, Stream.concat(Stream.of(store), Stream.of(arguments)).toArray()));
+  List<Tuple> query(IgniteTable table, String sql, Object... arguments) {
+    checkOpen();
+    Object[] all = Stream.concat(Stream.of(store), Stream.of(arguments)).toArray();
+    return Optional.ofNullable(locking)
+        .flatMap(queries -> queries.tryQuery(table, sql, all))
+        .orElseGet(() ->
+            read(
+                () -> connection.query(snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, sql, all)));
   }
 
   /** Runs reads against one state of the store, which the first read determines. */
@@ -85,7 +112,7 @@ final class StoreReader {
         ? reads.apply(this)
         : connection.inTransaction(
             new TransactionOptions().readOnly(true).timeoutMillis(SNAPSHOT_TIMEOUT_MS),
-            transaction -> reads.apply(new StoreReader(connection, store, transaction)));
+            transaction -> reads.apply(new StoreReader(connection, store, transaction, null)));
   }
 
   /**

@@ -29,13 +29,14 @@ final class StoreSession {
   private static final Logger LOG = LoggerFactory.getLogger(StoreSession.class);
 
   /** Bounds the time for which the locks of a paused server block its successor. */
-  private static final long BASE_TIMEOUT_MS = 3_000;
+  static final long BASE_TIMEOUT_MS = 3_000;
 
   private static final long TIMEOUT_MS_PER_ROW = 2;
   private static final int MAX_TIMEOUT_FACTOR = 8;
 
   private final IgniteConnection connection;
   private final StoreReader reader;
+  private final LockingQueries queries;
   private final String id = SessionRandomness.newSessionId();
   private long attempts;
 
@@ -46,7 +47,8 @@ final class StoreSession {
   private @Nullable StoreRow inDoubt;
   private @Nullable StoreRow foreign;
 
-  StoreSession(IgniteConnection connection, StoreReader reader) {
+  StoreSession(IgniteConnection connection, StoreReader reader, LockingQueries queries) {
+    this.queries = queries;
     this.connection = connection;
     this.reader = reader;
   }
@@ -85,19 +87,18 @@ final class StoreSession {
     StoreRow next = committed.next(++attempts, headsPosition, counters);
     long timeoutMs = (BASE_TIMEOUT_MS + TIMEOUT_MS_PER_ROW * changes.size()) * timeoutFactor;
     timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
-    committed =
-        commitVerified(
-            timeoutMs,
-            transaction -> {
-              requireOwn(
-                  StoreRow.of(
-                      connection
-                          .view(MQ_STORE)
-                          .getAndUpsert(transaction, next.toTuple(reader.store()))));
-              changes.send(connection, transaction);
-              inDoubt = next;
-              return next;
-            });
+    Function<Transaction, StoreRow> writes =
+        transaction -> {
+          requireOwn(
+              StoreRow.of(
+                  connection
+                      .view(MQ_STORE)
+                      .getAndUpsert(transaction, next.toTuple(reader.store()))));
+          changes.send(connection, transaction);
+          inDoubt = next;
+          return next;
+        };
+    committed = queries.excluding(changes.tables(), () -> commitVerified(timeoutMs, writes));
     inDoubt = null;
     timeoutFactor = 1;
   }

@@ -94,6 +94,14 @@ create table if not exists ${schema}.mq_hold (
 create index if not exists mq_hold_due on ${schema}.mq_hold (store, kind, wake_at_ms, hold_id);
 create index if not exists mq_hold_kind on ${schema}.mq_hold (store, kind, hold_id);
 
+create table if not exists ${schema}.mq_hold_count (
+  store varchar(50) not null,
+  kind int not null,
+  topic varchar not null,
+  holds bigint not null,
+  primary key using sorted (store, kind, topic)
+) colocate by (store) zone ${schema} storage profile '${profile}';
+
 create table if not exists ${schema}.mq_decision (
   store varchar(50) not null,
   hold_id varchar(32) not null,
@@ -126,12 +134,13 @@ create table if not exists ${schema}.mq_lease (
 
 create table if not exists ${schema}.mq_server (
   store varchar(50) not null,
+  slot int not null,
   server varchar not null,
   address varchar not null,
   http_address varchar not null,
   takes_shards boolean not null,
   until_ms bigint not null,
-  primary key using sorted (store, server)
+  primary key using sorted (store, slot)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
 
 -- Created last: a server that finds this table does not run the script.

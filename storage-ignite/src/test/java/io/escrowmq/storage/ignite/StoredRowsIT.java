@@ -1,5 +1,6 @@
 package io.escrowmq.storage.ignite;
 
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD_COUNT;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
@@ -84,7 +85,7 @@ class StoredRowsIT {
           .containsEntry("visible-messages", 0L)
           .containsEntry("visible-bytes", 0L);
     }
-    assertThat(store.rows()).containsOnlyKeys(MQ_STORE, MQ_QUEUE, MQ_ROW);
+    assertThat(store.rows()).containsOnlyKeys(MQ_STORE, MQ_QUEUE, MQ_HOLD_COUNT, MQ_ROW);
   }
 
   @Test

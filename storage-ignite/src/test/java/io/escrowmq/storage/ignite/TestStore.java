@@ -56,10 +56,13 @@ record TestStore(StorageSettings settings) {
   Map<IgniteTable, List<Tuple>> rows() {
     Map<IgniteTable, List<Tuple>> rows = new EnumMap<>(IgniteTable.class);
     try (IgniteConnection connection = new IgniteConnection(options())) {
-      StoreReader reader = new StoreReader(connection, options().store());
+      StoreReader reader =
+          new StoreReader(connection, options().store(), new LockingQueries(connection));
       reader.catchUp();
       for (IgniteTable table : IgniteTable.values()) {
-        rows.put(table, reader.query("select * from " + table + " where store = ? order by 2, 3"));
+        rows.put(
+            table,
+            reader.query(table, "select * from " + table + " where store = ? order by 2, 3"));
       }
     }
     rows.values().removeIf(List::isEmpty);
