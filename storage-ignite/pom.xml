@@ -54,6 +54,18 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- Smaller runs of the contract kit, because every read is a request to Ignite. -->
+          <systemPropertyVariables>
+            <escrowmq.kit.queues>2000</escrowmq.kit.queues>
+            <escrowmq.kit.copy.queues>1000</escrowmq.kit.copy.queues>
+            <escrowmq.model.steps>300</escrowmq.model.steps>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <configuration>

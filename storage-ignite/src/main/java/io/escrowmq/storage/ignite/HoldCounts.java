@@ -37,6 +37,10 @@ final class HoldCounts {
     return Map.copyOf(counts);
   }
 
+  synchronized boolean hasNone(HoldKind kind) {
+    return counts.keySet().stream().noneMatch(key -> key.kind() == kind);
+  }
+
   /** Rows with 0 stay, because each new insert would leave another entry in Ignite's index. */
   synchronized void write(GroupOverlay group, RowChanges changes) {
     changedBy(group)

@@ -95,7 +95,7 @@ final class IgniteEngine implements AutoCloseable {
             cluster,
             health,
             new IgniteRetention(reader, caches, jobs, health, settings, clock),
-            snapshots,
+            new IgniteLog(reader, caches.withoutTail(), receipts, health::health),
             () -> StoreStatistics.of(health.counters(), caches.heads(), caches.tail(), jobs),
             stalls);
     this.parts =

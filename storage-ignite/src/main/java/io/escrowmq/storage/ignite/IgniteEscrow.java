@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.ignite.table.Tuple;
 
 /** Reads held messages and decisions. */
@@ -74,12 +75,10 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
       if (scan.fromMs() >= beforeMs) {
         return List.of();
       }
-      List<HoldEntry> found = entries(DUE_BETWEEN, kind.code(), scan.fromMs(), beforeMs, limit);
+      List<HoldEntry> found = entries(DUE_BETWEEN, kind, scan.fromMs(), beforeMs, limit);
       // Finding the next wake-up time saves the queries of all polls until then.
       List<HoldEntry> next =
-          found.isEmpty()
-              ? entries(DUE_BETWEEN, kind.code(), beforeMs, Mutation.Hold.NEVER, 1)
-              : found;
+          found.isEmpty() ? entries(DUE_BETWEEN, kind, beforeMs, Mutation.Hold.NEVER, 1) : found;
       firstMs = next.isEmpty() ? Mutation.Hold.NEVER : next.getFirst().wakeAtMs();
       return found;
     } finally {
@@ -93,18 +92,17 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
       return List.of();
     }
     List<HoldEntry> found =
-        new ArrayList<>(
-            entries(DUE_AT, kind.code(), after.wakeAtMs(), after.id().toString(), limit));
+        new ArrayList<>(entries(DUE_AT, kind, after.wakeAtMs(), after.id().toString(), limit));
     if (found.size() < limit) {
       found.addAll(
-          entries(DUE_BETWEEN, kind.code(), after.wakeAtMs() + 1, beforeMs, limit - found.size()));
+          entries(DUE_BETWEEN, kind, after.wakeAtMs() + 1, beforeMs, limit - found.size()));
     }
     return found;
   }
 
   @Override
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
-    return entries(SCAN, kind.code(), cursor(after), limit);
+    return entries(SCAN, kind, cursor(after), limit);
   }
 
   @Override
@@ -141,8 +139,16 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
     return caches.holdCounts().all();
   }
 
-  private List<HoldEntry> entries(String sql, Object... arguments) {
-    return reader.query(MQ_HOLD, sql, arguments).stream().map(this::entry).toList();
+  private List<HoldEntry> entries(String sql, HoldKind kind, Object... arguments) {
+    reader.checkOpen();
+    return caches.holdCounts().hasNone(kind)
+        ? List.of()
+        : reader
+            .query(
+                MQ_HOLD, sql, Stream.concat(Stream.of(kind.code()), Stream.of(arguments)).toArray())
+            .stream()
+            .map(this::entry)
+            .toList();
   }
 
   private static String cursor(Optional<HoldId> after) {

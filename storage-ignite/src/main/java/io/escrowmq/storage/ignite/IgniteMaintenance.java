@@ -26,7 +26,7 @@ final class IgniteMaintenance implements Maintenance {
   private final IgniteCluster cluster;
   private final StoreHealthTracker health;
   private final IgniteRetention retention;
-  private final IgniteSnapshots snapshots;
+  private final IgniteLog uncachedLog;
   private final Supplier<Map<String, Long>> statistics;
   private final StallLog stalls;
 
@@ -34,13 +34,13 @@ final class IgniteMaintenance implements Maintenance {
       IgniteCluster cluster,
       StoreHealthTracker health,
       IgniteRetention retention,
-      IgniteSnapshots snapshots,
+      IgniteLog uncachedLog,
       Supplier<Map<String, Long>> statistics,
       StallLog stalls) {
     this.cluster = cluster;
     this.health = health;
     this.retention = retention;
-    this.snapshots = snapshots;
+    this.uncachedLog = uncachedLog;
     this.statistics = statistics;
     this.stalls = stalls;
   }
@@ -68,17 +68,15 @@ final class IgniteMaintenance implements Maintenance {
   /** Does nothing, because Ignite bounds its own recovery time. */
   @Override
   public void checkpoint() {
-    snapshots.live().checkOpen();
+    uncachedLog.checkOpen();
   }
 
-  /** Reads all messages from a snapshot, which has no cache. Each read verifies the checksums. */
+  /** Reads all messages from Ignite. Each read verifies the checksums. */
   @Override
   public Verification verify() {
-    return snapshots.read(view -> {
-      LongSummaryStatistics sizes = new LongSummaryStatistics();
-      QueueListing.all(view.log()).forEach(queue -> readAll(view.log(), queue, sizes));
-      return new Verification(sizes.getCount(), sizes.getSum());
-    });
+    LongSummaryStatistics sizes = new LongSummaryStatistics();
+    QueueListing.all(uncachedLog).forEach(queue -> readAll(uncachedLog, queue, sizes));
+    return new Verification(sizes.getCount(), sizes.getSum());
   }
 
   private static void readAll(MessageLog log, QueueId queue, LongSummaryStatistics sizes) {
@@ -87,7 +85,7 @@ final class IgniteMaintenance implements Maintenance {
     while (offset < bounds.max()) {
       try (MessageBatch batch = log.read(queue, offset, VERIFIED_PAGE)) {
         batch.messages().forEach(message -> sizes.accept(message.size()));
-        offset += batch.messages().size();
+        offset = Math.max(batch.bounds().min(), offset + batch.messages().size());
       }
     }
   }

@@ -8,7 +8,10 @@ import io.escrowmq.database.store.writing.GroupOverlay;
 import io.escrowmq.database.store.writing.GroupOverlay.Head;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.apache.ignite.table.Tuple;
 
 /**
@@ -19,6 +22,8 @@ final class QueueRows {
 
   /** The number of messages between two checkpoints, and so about the most that a start reads. */
   private static final int CHECKPOINT_INTERVAL = 4_096;
+
+  private static final int PAGE_ROWS = 1_000;
 
   private final Map<QueueId, QueueHead> unsaved = new HashMap<>();
 
@@ -37,9 +42,7 @@ final class QueueRows {
                 + " where store = ? and store_position > ?",
             store.headsPosition())
         .forEach(row -> ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max));
-    for (Tuple row :
-        reader.query(
-            MQ_QUEUE, "select /*+ force_index(mq_queue_pk) */ * from mq_queue where store = ?")) {
+    for (Tuple row : readAll(reader, store.counters().lastQueueId)) {
       int id = row.intValue("queue_id");
       QueueId queue = name(row);
       QueueHead head =
@@ -85,5 +88,14 @@ final class QueueRows {
 
   static QueueId name(Tuple row) {
     return new QueueId(row.stringValue("topic"), row.intValue("queue_no"));
+  }
+
+  /** Reads by key, because the ids of queues have no gaps. */
+  private static List<Tuple> readAll(StoreReader reader, int lastId) {
+    return IntStream.rangeClosed(1, lastId)
+        .mapToObj(id -> MQ_QUEUE.key(reader.store(), id))
+        .gather(Gatherers.windowFixed(PAGE_ROWS))
+        .flatMap(keys -> reader.getAll(MQ_QUEUE, keys).stream())
+        .toList();
   }
 }

@@ -38,4 +38,8 @@ record StoreCaches(
         .or(() -> reader.get(MQ_QUEUE, id).map(QueueRows::name))
         .orElseThrow(() -> new StorageException.Corrupt("a row refers to the unknown queue " + id));
   }
+
+  StoreCaches withoutTail() {
+    return new StoreCaches(heads, new TailCache(0), dueTimes, holdCounts, decisions);
+  }
 }
