@@ -31,7 +31,7 @@ final class GroupCommitter {
   private final StoreCaches caches;
   private final RewindDetector rewinds;
   private final Runnable leaseCheck;
-  private final QueueRows queues = new QueueRows();
+  private final QueueRows queues;
 
   /** Creates a committer; {@code leaseCheck} throws if another server has the shard's lease. */
   GroupCommitter(
@@ -45,6 +45,7 @@ final class GroupCommitter {
     this.caches = caches;
     this.rewinds = rewinds;
     this.leaseCheck = leaseCheck;
+    this.queues = new QueueRows(reader, caches.positions());
   }
 
   /** The state and the rows of one attempt to commit. */
@@ -133,7 +134,7 @@ final class GroupCommitter {
         IgniteConnection.START_TIMEOUT,
         () -> {
           session.claim(check.andThen(_ -> leaseCheck.run()));
-          Map<QueueId, QueueHead> heads = queues.load(reader, session.committed());
+          Map<QueueId, QueueHead> heads = queues.load(session.committed());
           rewinds.detect(session.committed().counters().mark(), heads).ifPresent(this::record);
           return heads;
         });

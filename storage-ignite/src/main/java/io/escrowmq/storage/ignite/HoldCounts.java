@@ -25,7 +25,7 @@ final class HoldCounts {
       for (Tuple row :
           reader.query(
               MQ_HOLD_COUNT,
-              "select /*+ force_index(mq_hold_count_pk) */ * from mq_hold_count where store = ?")) {
+              "select /*+ force_index(mq_hold_count_order) */ * from mq_hold_count where store = ?")) {
         set(
             new HoldGroup(HoldKind.ofCode(row.intValue("kind")), row.stringValue("topic")),
             row.longValue("holds"));

@@ -27,6 +27,12 @@ final class IgniteConnection implements AutoCloseable {
   static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   static final long OPERATION_TIMEOUT_MS = 60_000;
+
+  /**
+   * Ignite can wait 30 s for a node that has failed, while a new request would reach its successor.
+   */
+  static final long SHORT_TIMEOUT_MS = 5_000;
+
   private static final long PROBE_INTERVAL_MS = 2_000;
 
   private final IgniteClient client;
@@ -111,7 +117,7 @@ final class IgniteConnection implements AutoCloseable {
 
   /** Returns the time of any node. Ignite itself requires the nodes' clocks to agree. */
   long clockMs() {
-    return query(null, OPERATION_TIMEOUT_MS, "select current_timestamp")
+    return query(null, SHORT_TIMEOUT_MS, "select current_timestamp")
         .getFirst()
         .timestampValue(0)
         .toEpochMilli();

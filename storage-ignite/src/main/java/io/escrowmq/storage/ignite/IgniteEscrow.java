@@ -123,7 +123,7 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
     return reader
         .query(
             MQ_DECISION,
-            "select /*+ force_index(mq_decision_pk) */ * from mq_decision where store = ?"
+            "select /*+ force_index(mq_decision_order) */ * from mq_decision where store = ?"
                 + " and hold_id > ? and decided_ms >= ? order by store, hold_id limit ?",
             cursor(after),
             caches.decisions().sinceMs(),

@@ -5,7 +5,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -44,6 +46,25 @@ final class IgniteFailures {
       }
       throw StorageException.retriable("a request to Ignite failed: " + describe(e), REMEDY, e);
     }
+  }
+
+  /** Waits for the response to a small request, which may still take effect after a timeout. */
+  static <T> T await(Supplier<CompletableFuture<T>> request) {
+    return await(IgniteConnection.SHORT_TIMEOUT_MS, request);
+  }
+
+  static <T> T await(long timeoutMs, Supplier<CompletableFuture<T>> request) {
+    return translate(() -> {
+      try {
+        return request.get().get(timeoutMs, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        throw StorageException.retriable(
+            "Ignite did not respond within " + timeoutMs + " ms", REMEDY, e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw e;
+      }
+    });
   }
 
   /** Returns the first line of the innermost message, except the server's stack trace. */

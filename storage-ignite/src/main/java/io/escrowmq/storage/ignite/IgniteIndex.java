@@ -17,7 +17,7 @@ record IgniteIndex(StoreReader reader, StoreCaches caches) implements HashedInde
           + " and store_position < ? and store_ms between ? and ?"
           + " order by store, %3$s, store_position desc limit ?";
   private static final String BY_KEY =
-      FIND.formatted("mq_message_key_pk", "mq_message_key", "key_hash");
+      FIND.formatted("mq_message_key_order", "mq_message_key", "key_hash");
   private static final String BY_UNIQUE_ID =
       FIND.formatted("mq_message_unique", "mq_message", "unique_hash");
 

@@ -50,7 +50,7 @@ final class IgniteLeases implements ShardLeases {
   void createMissing(int shards) {
     for (int shard = 0; shard < shards; shard++) {
       Tuple free = toTuple(LeaseRow.free(shard, 0));
-      boolean _ = IgniteFailures.translate(() -> connection.view(MQ_LEASE).insert(null, free));
+      boolean _ = IgniteFailures.await(() -> connection.view(MQ_LEASE).insertAsync(null, free));
     }
   }
 
@@ -125,8 +125,8 @@ final class IgniteLeases implements ShardLeases {
   }
 
   private boolean replace(LeaseRow expected, LeaseRow next) {
-    return IgniteFailures.translate(
-        () -> connection.view(MQ_LEASE).replace(null, toTuple(expected), toTuple(next)));
+    return IgniteFailures.await(
+        () -> connection.view(MQ_LEASE).replaceAsync(null, toTuple(expected), toTuple(next)));
   }
 
   private Tuple toTuple(LeaseRow row) {

@@ -87,14 +87,9 @@ final class IgniteLog extends CachingLog {
 
   @Override
   public Optional<Message> at(long position) {
-    return reader
-        .query(
-            MQ_MESSAGE,
-            "select /*+ force_index(mq_message_position) */ * from mq_message"
-                + " where store = ? and store_position = ?",
-            position)
-        .stream()
-        .findFirst()
+    return caches
+        .positions()
+        .find(reader, position)
         .flatMap(row -> MessageColumns.readVisible(reader, row, caches.queueOf(reader, row)))
         .filter(message -> !caches.heads().isTrimmed(message));
   }

@@ -3,6 +3,7 @@ package io.escrowmq.storage.ignite;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_DECISION;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_POSITION;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_TRIM;
 
 import io.escrowmq.database.store.writing.GroupOverlay;
@@ -79,6 +80,7 @@ final class IgniteRetention {
     try {
       repeat(this::deleteTrimmed);
       repeat(() -> deleteExpired(expiredBeforeMs, deleted));
+      repeat(this::deletePositionBlocks);
       repeat(this::deleteDecisions);
     } finally {
       queueReaders.forgotten(deleted);
@@ -100,7 +102,7 @@ final class IgniteRetention {
         reader
             .query(
                 MQ_TRIM,
-                "select /*+ force_index(mq_trim_pk) */ * from mq_trim where store = ? limit ?",
+                "select /*+ force_index(mq_trim_order) */ * from mq_trim where store = ? limit ?",
                 PAGE_ROWS)
             .iterator();
     while (ranges.hasNext() && keys.size() < PAGE_ROWS) {
@@ -158,14 +160,7 @@ final class IgniteRetention {
   private List<Tuple> oldest(long expiredBeforeMs) {
     long excessBytes = health.counters().visibleBytes - settings.retention().maxBytes();
     List<Tuple> expired = new ArrayList<>();
-    for (Tuple row :
-        reader.query(
-            MQ_MESSAGE,
-            "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position,"
-                + " store_ms, size_bytes, unique_hash, properties, body_id from mq_message"
-                + " where store = ? and store_position > ? order by store, store_position limit ?",
-            deletedUpToPosition,
-            PAGE_ROWS)) {
+    for (Tuple row : firstMessages(PAGE_ROWS)) {
       if (row.longValue("store_ms") >= expiredBeforeMs && excessBytes <= 0) {
         break;
       }
@@ -173,6 +168,16 @@ final class IgniteRetention {
       expired.add(row);
     }
     return expired;
+  }
+
+  private List<Tuple> firstMessages(int limit) {
+    return reader.query(
+        MQ_MESSAGE,
+        "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position,"
+            + " store_ms, size_bytes, unique_hash, properties, body_id from mq_message"
+            + " where store = ? and store_position > ? order by store, store_position limit ?",
+        deletedUpToPosition,
+        limit);
   }
 
   private void deleteMessage(GroupCommitter.Group group, Tuple row) {
@@ -188,6 +193,29 @@ final class IgniteRetention {
         group.changes().delete(MQ_MESSAGE_KEY, hash, row.longValue("store_position"));
       }
     }
+  }
+
+  private boolean deletePositionBlocks() {
+    long lastPosition = health.counters().lastPosition;
+    long oldest =
+        firstMessages(1).stream()
+            .mapToLong(row -> row.longValue("store_position"))
+            .findFirst()
+            .orElse(lastPosition + 1);
+    deletedUpToPosition = oldest - 1;
+    List<Tuple> blocks =
+        reader.query(
+            MQ_POSITION,
+            "select /*+ force_index(mq_position_order) */ block from mq_position"
+                + " where store = ? and block < ? limit ?",
+            oldest / PositionIndex.BLOCK_POSITIONS,
+            PAGE_ROWS);
+    if (!blocks.isEmpty()) {
+      var _ =
+          commit(group ->
+              blocks.forEach(row -> group.changes().delete(MQ_POSITION, row.longValue(0))));
+    }
+    return blocks.size() == PAGE_ROWS;
   }
 
   private boolean deleteDecisions() {

@@ -1,10 +1,14 @@
 package io.escrowmq.storage.ignite;
 
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_LEASE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_SERVER;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_STORE;
 
 import io.escrowmq.spi.storage.ScratchStores;
 import io.escrowmq.spi.storage.StorageException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +42,12 @@ final class IgniteScratchStores implements ScratchStores {
       if (connection.hasTables()) {
         StoreReader reader = new StoreReader(connection, name, new LockingQueries(connection));
         reader.catchUp();
-        for (IgniteTable table : IgniteTable.values()) {
+        for (IgniteTable table : EnumSet.complementOf(EnumSet.of(MQ_LEASE, MQ_SERVER, MQ_STORE))) {
           deleteRows(connection, reader, table);
         }
+        boolean _ =
+            IgniteFailures.translate(
+                () -> connection.view(MQ_STORE).delete(null, MQ_STORE.key(name)));
       }
     }
   }
@@ -52,7 +59,7 @@ final class IgniteScratchStores implements ScratchStores {
         switch (table) {
           case MQ_MESSAGE -> "mq_message_position";
           case MQ_HOLD -> "mq_hold_kind";
-          default -> table + "_PK";
+          default -> table + "_order";
         };
     String columns =
         table.keyColumns().stream().map(column -> ", " + column).collect(Collectors.joining());

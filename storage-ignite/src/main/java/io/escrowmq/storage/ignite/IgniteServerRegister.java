@@ -81,8 +81,10 @@ final class IgniteServerRegister implements ServerRegister {
     for (Tuple row : reader.getNumbered(MQ_SERVER)) {
       if (row.stringValue("server").equals(server)) {
         boolean _ =
-            IgniteFailures.translate(() ->
-                connection.view(MQ_SERVER).replace(null, row, Tuple.copy(row).set("until_ms", 0L)));
+            IgniteFailures.await(() ->
+                connection
+                    .view(MQ_SERVER)
+                    .replaceAsync(null, row, Tuple.copy(row).set("until_ms", 0L)));
       }
     }
   }
@@ -103,9 +105,9 @@ final class IgniteServerRegister implements ServerRegister {
             .set("http_address", self.http())
             .set("takes_shards", self.takesShards())
             .set("until_ms", nowMs + timeToLive.toMillis());
-    return IgniteFailures.translate(() ->
+    return IgniteFailures.await(() ->
         reused.isPresent()
-            ? connection.view(MQ_SERVER).replace(null, reused.get(), next)
-            : connection.view(MQ_SERVER).insert(null, next));
+            ? connection.view(MQ_SERVER).replaceAsync(null, reused.get(), next)
+            : connection.view(MQ_SERVER).insertAsync(null, next));
   }
 }

@@ -25,7 +25,7 @@ record IgniteSnapshots(StoreReader live, StoredDecisions decisions, ReceiptDispa
       StoreCaches caches = new StoreCaches(0, decisions);
       try {
         StoreRow store = StoreRow.read(reader);
-        caches.heads().publish(new QueueRows().load(reader, store));
+        caches.heads().publish(new QueueRows(reader, caches.positions()).load(store));
         caches.holdCounts().load(reader, store);
         return reads.apply(
             new SnapshotView(

@@ -8,6 +8,7 @@ enum IgniteTable {
   MQ_QUEUE("queue_id"),
   MQ_MESSAGE("queue_id", "queue_offset"),
   MQ_MESSAGE_KEY("key_hash", "store_position"),
+  MQ_POSITION("block"),
   MQ_BODY("body_id"),
   MQ_TRIM("queue_id", "end_offset"),
   MQ_HOLD("hold_id"),

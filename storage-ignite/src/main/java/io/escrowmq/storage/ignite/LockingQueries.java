@@ -67,7 +67,7 @@ final class LockingQueries {
               new TransactionOptions().timeoutMillis(StoreSession.BASE_TIMEOUT_MS),
               transaction -> {
                 List<Tuple> rows = connection.query(transaction, TIMEOUT_MS, sql, arguments);
-                transaction.commit();
+                IgniteFailures.await(transaction::commitAsync);
                 return Optional.of(rows);
               }));
     } catch (StorageException e) {

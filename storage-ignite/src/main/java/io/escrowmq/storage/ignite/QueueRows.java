@@ -26,10 +26,18 @@ final class QueueRows {
   private static final int PAGE_ROWS = 1_000;
 
   private final Map<QueueId, QueueHead> unsaved = new HashMap<>();
+  private final StoreReader reader;
+  private final PositionIndex positions;
+
+  QueueRows(StoreReader reader, PositionIndex positions) {
+    this.reader = reader;
+    this.positions = positions;
+  }
 
   /** Reads the heads of all queues. */
-  Map<QueueId, QueueHead> load(StoreReader reader, StoreRow store) {
+  Map<QueueId, QueueHead> load(StoreRow store) {
     unsaved.clear();
+    positions.clear();
     Map<QueueId, QueueHead> heads = new HashMap<>();
     if (store.counters().lastQueueId == 0) {
       return heads;
@@ -38,11 +46,14 @@ final class QueueRows {
     reader
         .query(
             MQ_MESSAGE,
-            "select /*+ force_index(mq_message_position) */ queue_id, queue_offset from mq_message"
-                + " where store = ? and store_position > ?",
+            "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position"
+                + " from mq_message where store = ? and store_position > ?",
             store.headsPosition())
-        .forEach(row -> ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max));
-    for (Tuple row : readAll(reader, store.counters().lastQueueId)) {
+        .forEach(row -> {
+          ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max);
+          positions.add(row.longValue(2), row.intValue(0), row.longValue(1));
+        });
+    for (Tuple row : readAll(store.counters().lastQueueId)) {
       int id = row.intValue("queue_id");
       QueueId queue = name(row);
       QueueHead head =
@@ -75,14 +86,20 @@ final class QueueRows {
             .set("queue_no", queue.queue())
             .set("min_offset", head.min())
             .set("next_offset", head.next()));
+    if (checkpoint) {
+      positions.checkpoint(reader, saved, group, changes);
+    }
     session.commit(group.counters, checkpoint ? group.counters.lastPosition : saved, changes);
   }
 
   void onCommitted(GroupOverlay group, StoreRow store) {
     if (store.headsPosition() == group.counters.lastPosition) {
       unsaved.clear();
+      positions.clear();
     } else {
       unsaved.putAll(group.headsAfter());
+      group.visible.forEach(
+          visible -> positions.add(visible.position(), visible.head().id, visible.offset()));
     }
   }
 
@@ -91,7 +108,7 @@ final class QueueRows {
   }
 
   /** Reads by key, because the ids of queues have no gaps. */
-  private static List<Tuple> readAll(StoreReader reader, int lastId) {
+  private List<Tuple> readAll(int lastId) {
     return IntStream.rangeClosed(1, lastId)
         .mapToObj(id -> MQ_QUEUE.key(reader.store(), id))
         .gather(Gatherers.windowFixed(PAGE_ROWS))

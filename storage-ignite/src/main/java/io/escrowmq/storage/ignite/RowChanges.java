@@ -43,14 +43,14 @@ final class RowChanges {
     return size;
   }
 
-  /** Sends all requests at once, and waits for their responses. */
-  void send(IgniteConnection connection, Transaction transaction) {
+  /** Sends all requests at once. */
+  CompletableFuture<Void> send(IgniteConnection connection, Transaction transaction) {
     List<CompletableFuture<?>> requests = new ArrayList<>();
     upserts.forEach(
         (table, rows) -> requests.add(connection.view(table).upsertAllAsync(transaction, rows)));
     deletes.forEach(
         (table, keys) -> requests.add(connection.view(table).deleteAllAsync(transaction, keys)));
-    CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)).join();
+    return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
   }
 
   private Tuple add(Map<IgniteTable, List<Tuple>> rows, IgniteTable table, Object[] key) {

@@ -16,6 +16,7 @@ record StoreCaches(
     TailCache tail,
     DueTimeLowerBounds dueTimes,
     HoldCounts holdCounts,
+    PositionIndex positions,
     StoredDecisions decisions) {
 
   StoreCaches(long tailBytes, StoredDecisions decisions) {
@@ -24,6 +25,7 @@ record StoreCaches(
         new TailCache(tailBytes),
         new DueTimeLowerBounds(),
         new HoldCounts(),
+        new PositionIndex(),
         decisions);
   }
 
@@ -40,6 +42,6 @@ record StoreCaches(
   }
 
   StoreCaches withoutTail() {
-    return new StoreCaches(heads, new TailCache(0), dueTimes, holdCounts, decisions);
+    return new StoreCaches(heads, new TailCache(0), dueTimes, holdCounts, positions, decisions);
   }
 }

@@ -63,8 +63,14 @@ final class StoreReader {
   }
 
   Optional<Tuple> get(IgniteTable table, Object... key) {
-    return read(
-        () -> Optional.ofNullable(connection.view(table).get(snapshot, table.key(store, key))));
+    return lookUp(table, table.key(store, key));
+  }
+
+  private Optional<Tuple> lookUp(IgniteTable table, Tuple key) {
+    return read(() ->
+        IgniteFailures.await(
+            timeoutMs(),
+            () -> connection.view(table).getAsync(snapshot, key).thenApply(Optional::ofNullable)));
   }
 
   /** Returns the rows that exist, in the order of their keys. */
@@ -74,13 +80,15 @@ final class StoreReader {
       return List.of();
     }
     if (keys.size() == 1) {
-      return read(
-          () -> Stream.ofNullable(connection.view(table).get(snapshot, keys.getFirst())).toList());
+      return lookUp(table, keys.getFirst()).stream().toList();
     }
     // Without a read-only transaction, Ignite would lock the rows.
     return read(() ->
         inSnapshot(reader ->
-            connection.view(table).getAll(reader.snapshot, keys).stream()
+            IgniteFailures.await(
+                    timeoutMs() + StoreSession.TIMEOUT_MS_PER_ROW * keys.size(),
+                    () -> connection.view(table).getAllAsync(reader.snapshot, keys))
+                .stream()
                 .filter(Objects::nonNull)
                 .toList()));
   }
@@ -150,5 +158,11 @@ final class StoreReader {
           checkOpen();
           return IgniteFailures.translate(request);
         });
+  }
+
+  private long timeoutMs() {
+    return snapshot == null
+        ? IgniteConnection.SHORT_TIMEOUT_MS
+        : IgniteConnection.OPERATION_TIMEOUT_MS;
   }
 }

@@ -31,7 +31,7 @@ final class StoreSession {
   /** Bounds the time for which the locks of a paused server block its successor. */
   static final long BASE_TIMEOUT_MS = 3_000;
 
-  private static final long TIMEOUT_MS_PER_ROW = 2;
+  static final long TIMEOUT_MS_PER_ROW = 2;
   private static final int MAX_TIMEOUT_FACTOR = 8;
 
   private final IgniteConnection connection;
@@ -91,10 +91,11 @@ final class StoreSession {
         transaction -> {
           requireOwn(
               StoreRow.of(
-                  connection
-                      .view(MQ_STORE)
-                      .getAndUpsert(transaction, next.toTuple(reader.store()))));
-          changes.send(connection, transaction);
+                  IgniteFailures.await(() ->
+                      connection
+                          .view(MQ_STORE)
+                          .getAndUpsertAsync(transaction, next.toTuple(reader.store())))));
+          IgniteFailures.await(timeoutMs, () -> changes.send(connection, transaction));
           inDoubt = next;
           return next;
         };
@@ -159,8 +160,11 @@ final class StoreSession {
         transaction -> {
           RecordView<Tuple> view = connection.view(MQ_STORE);
           StoreRow next =
-              change.apply(StoreRow.of(view.get(transaction, MQ_STORE.key(reader.store()))));
-          view.upsert(transaction, next.toTuple(reader.store()));
+              change.apply(
+                  StoreRow.of(
+                      IgniteFailures.await(
+                          () -> view.getAsync(transaction, MQ_STORE.key(reader.store())))));
+          IgniteFailures.await(() -> view.upsertAsync(transaction, next.toTuple(reader.store())));
           return next;
         });
   }
@@ -172,7 +176,8 @@ final class StoreSession {
                 new TransactionOptions().timeoutMillis(timeoutMs),
                 transaction -> {
                   StoreRow row = writes.apply(transaction);
-                  transaction.commit();
+                  IgniteFailures.await(
+                      timeoutMs + IgniteConnection.SHORT_TIMEOUT_MS, transaction::commitAsync);
                   return row;
                 }));
     if (!StoreRow.read(reader).isSameTransaction(written)) {

@@ -1,4 +1,5 @@
 -- Format 1; see docs/operating/ignite.md. All rows of a store are in one partition.
+-- Primary keys are hashed: a write to a unique sorted index conflicts with a write of the next key, which can be another store's.
 create zone if not exists ${schema} (partitions ${partitions}, replicas ${replicas}) storage profiles ['${profile}'];
 create schema if not exists ${schema};
 
@@ -9,8 +10,9 @@ create table if not exists ${schema}.mq_queue (
   queue_no int not null,
   min_offset bigint not null,
   next_offset bigint not null,
-  primary key using sorted (store, queue_id)
+  primary key using hash (store, queue_id)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_queue_order on ${schema}.mq_queue (store, queue_id);
 
 create table if not exists ${schema}.mq_message (
   store varchar(50) not null,
@@ -47,23 +49,34 @@ create table if not exists ${schema}.mq_message_key (
   store_ms bigint not null,
   queue_id int not null,
   queue_offset bigint not null,
-  primary key using sorted (store, key_hash, store_position desc)
+  primary key using hash (store, key_hash, store_position)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_message_key_order on ${schema}.mq_message_key (store, key_hash, store_position desc);
+
+create table if not exists ${schema}.mq_position (
+  store varchar(50) not null,
+  block bigint not null,
+  entries varbinary not null,
+  primary key using hash (store, block)
+) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_position_order on ${schema}.mq_position (store, block);
 
 create table if not exists ${schema}.mq_body (
   store varchar(50) not null,
   body_id bigint not null,
   body varbinary(16777216) not null,
-  primary key using sorted (store, body_id)
+  primary key using hash (store, body_id)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_body_order on ${schema}.mq_body (store, body_id);
 
 create table if not exists ${schema}.mq_trim (
   store varchar(50) not null,
   queue_id int not null,
   end_offset bigint not null,
   first_offset bigint not null,
-  primary key using sorted (store, queue_id, end_offset)
+  primary key using hash (store, queue_id, end_offset)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_trim_order on ${schema}.mq_trim (store, queue_id, end_offset);
 
 create table if not exists ${schema}.mq_hold (
   store varchar(50) not null,
@@ -99,8 +112,9 @@ create table if not exists ${schema}.mq_hold_count (
   kind int not null,
   topic varchar not null,
   holds bigint not null,
-  primary key using sorted (store, kind, topic)
+  primary key using hash (store, kind, topic)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_hold_count_order on ${schema}.mq_hold_count (store, kind, topic);
 
 create table if not exists ${schema}.mq_decision (
   store varchar(50) not null,
@@ -109,8 +123,9 @@ create table if not exists ${schema}.mq_decision (
   queue_offset bigint not null,
   store_position bigint not null,
   decided_ms bigint not null,
-  primary key using sorted (store, hold_id)
+  primary key using hash (store, hold_id)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_decision_order on ${schema}.mq_decision (store, hold_id);
 create index if not exists mq_decision_time on ${schema}.mq_decision (store, decided_ms);
 
 create table if not exists ${schema}.mq_row (
@@ -119,8 +134,9 @@ create table if not exists ${schema}.mq_row (
   row_key varbinary not null,
   row_value varbinary(1048576) not null,
   version bigint not null,
-  primary key using sorted (store, table_name, row_key)
+  primary key using hash (store, table_name, row_key)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_row_order on ${schema}.mq_row (store, table_name, row_key);
 
 create table if not exists ${schema}.mq_lease (
   store varchar(50) not null,
@@ -129,7 +145,7 @@ create table if not exists ${schema}.mq_lease (
   epoch bigint not null,
   address varchar not null,
   until_ms bigint not null,
-  primary key using sorted (store, shard)
+  primary key using hash (store, shard)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
 
 create table if not exists ${schema}.mq_server (
@@ -140,7 +156,7 @@ create table if not exists ${schema}.mq_server (
   http_address varchar not null,
   takes_shards boolean not null,
   until_ms bigint not null,
-  primary key using sorted (store, slot)
+  primary key using hash (store, slot)
 ) colocate by (store) zone ${schema} storage profile '${profile}';
 
 -- Created last: a server that finds this table does not run the script.

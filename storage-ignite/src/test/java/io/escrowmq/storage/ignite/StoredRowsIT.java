@@ -3,6 +3,7 @@ package io.escrowmq.storage.ignite;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD_COUNT;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_POSITION;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_ROW;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_STORE;
@@ -105,6 +106,31 @@ class StoredRowsIT {
     try (Storage storage = store.open()) {
       assertThat(storage.log().bounds(QUEUE)).isEqualTo(new QueueBounds(1_202, 1_202));
     }
+  }
+
+  @Test
+  void positionsAndOffsetsAreFoundBeforeAndAfterCheckpoints() {
+    Mutation append = new Mutation.Append(QUEUE, new MessageBuilder().queue(QUEUE).build());
+    for (int count : new int[] {10, 4_090, 4_096, 10}) {
+      try (Storage storage = store.open()) {
+        write(storage, Collections.nCopies(count, append).toArray(Mutation[]::new));
+      }
+    }
+    assertThat(Bytes.wrap(store.rows().get(MQ_POSITION).get(1).bytesValue("entries")).toString())
+        .hasSize(2 * 12 * 256)
+        .startsWith("00000001" + "00000000000000ff" + "00000001" + "0000000000000100");
+    try (Storage storage = store.open()) {
+      assertThat(storage.log().bounds(QUEUE).max()).isEqualTo(8_206);
+      for (long position : new long[] {1, 256, 4_100, 4_101, 8_196, 8_197, 8_206}) {
+        assertThat(storage.log().at(position)).map(Message::queueOffset).contains(position - 1);
+      }
+      for (long unused : new long[] {-1, 0, 8_207}) {
+        assertThat(storage.log().at(unused)).isEmpty();
+      }
+      write(storage, new Mutation.Trim(QUEUE, 600));
+      storage.maintenance().retain();
+    }
+    assertThat(store.rows().get(MQ_POSITION).getFirst().longValue("block")).isEqualTo(2);
   }
 
   @Test
