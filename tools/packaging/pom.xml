@@ -130,6 +130,20 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- A test packs this plug-in, so it must be packaged first. -->
+          <groupId>io.escrowmq</groupId>
+          <artifactId>storage-ignite</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.escrowmq</groupId>
           <artifactId>migration</artifactId>
           <version>${project.version}</version>

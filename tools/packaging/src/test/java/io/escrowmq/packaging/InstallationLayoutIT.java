@@ -71,6 +71,17 @@ final class InstallationLayoutIT {
   }
 
   @Test
+  void anInstallationLoadsTheArchiveOfTheIgnitePlugin(@TempDir Path plugins) throws Exception {
+    Path download = directory.resolve("plugin-ignite.tar.gz");
+    TarArchive.write(InstallationLayout.createPlugin(installationLayout.tree(), "ignite", directory.resolve("ignite")), "ignite", download);
+    Commands.succeed("tar", "-xzf", download.toString(), "-C", plugins.toString());
+
+    assertThat(mq(Map.of("MQ_PLUGINS", plugins.toString()), "plugin", "list").printed())
+        .containsPattern("engine +ignite +.*/ignite/storage-ignite.*[.]jar");
+    assertThat(plugins.resolve("ignite/licenses/README.md")).content().contains("| ignite-client ").doesNotContain("jdbi");
+  }
+
+  @Test
   void aBrokenPluginStopsTheStart(@TempDir Path plugins) throws Exception {
     Path jar = Files.createDirectory(plugins.resolve("broken")).resolve("broken.jar");
     Files.writeString(jar, "half a download");
