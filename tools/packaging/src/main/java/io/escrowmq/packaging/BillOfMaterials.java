@@ -47,8 +47,19 @@ final class BillOfMaterials {
       Copyright (c) 2009 The Go Authors. All rights reserved.
       """;
 
-  /** Other names of the three-clause BSD licence, which CycloneDX does not recognize. */
-  private static final Set<String> BSD_3_CLAUSE_NAMES = Set.of("Go License");
+  /** Ignite's NOTICE file. Its jars and poms have neither this notice nor their licence. */
+  private static final String IGNITE_NOTICE =
+      """
+
+      ## Apache Ignite
+
+      Copyright 2022 The Apache Software Foundation
+
+      This product includes software developed at The Apache Software Foundation (http://www.apache.org/).
+      """;
+
+  /** Other names of BSD-3-Clause and Apache-2.0, which CycloneDX does not recognize. */
+  private static final Set<String> LICENCE_ALIASES = Set.of("Go License", "APL2");
 
   private final ObjectNode list;
   private final Map<String, String> licenceTexts = new TreeMap<>();
@@ -114,7 +125,10 @@ final class BillOfMaterials {
    */
   private void takeLicences(JsonNode component) throws IOException {
     List<String> names = new ArrayList<>();
-    boolean known = false;
+    boolean known = component.path("group").asString("").equals("org.apache.ignite");
+    if (known) {
+      ((ObjectNode) component).putArray("licenses").addObject().putObject("license").put("id", "Apache-2.0");
+    }
     for (JsonNode entry : component.path("licenses")) {
       JsonNode licence = entry.path("license");
       names.add(licence.path("id").asString(licence.path("name").asString("")));
@@ -123,7 +137,7 @@ final class BillOfMaterials {
         known = true;
         licenceTexts.put(names.getLast(), new String(bytes, StandardCharsets.UTF_8));
       }
-      known |= BSD_3_CLAUSE_NAMES.contains(names.getLast());
+      known |= LICENCE_ALIASES.contains(names.getLast());
       if (licence instanceof ObjectNode object) {
         object.remove("text");
       }
@@ -153,12 +167,15 @@ final class BillOfMaterials {
         | component | licence |
         |---|---|
         """;
-    boolean embedsCode = rows.stream().anyMatch(row -> row.matches("[|] (jdbi3-core|re2j) .*"));
     Files.writeString(
         folder.resolve("README.md"),
         table
             + String.join("\n", rows.stream().sorted().toList())
             + "\n"
-            + (embedsCode ? EMBEDDED_CODE_NOTICES : ""));
+            + notice("jdbi3-core", EMBEDDED_CODE_NOTICES) + notice("ignite-client", IGNITE_NOTICE));
+  }
+
+  private String notice(String component, String text) {
+    return rows.stream().anyMatch(row -> row.startsWith("| " + component + " ")) ? text : "";
   }
 }
