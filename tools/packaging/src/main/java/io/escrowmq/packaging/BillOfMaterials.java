@@ -127,7 +127,11 @@ final class BillOfMaterials {
     List<String> names = new ArrayList<>();
     boolean known = component.path("group").asString("").equals("org.apache.ignite");
     if (known) {
-      ((ObjectNode) component).putArray("licenses").addObject().putObject("license").put("id", "Apache-2.0");
+      ((ObjectNode) component)
+          .putArray("licenses")
+          .addObject()
+          .putObject("license")
+          .put("id", "Apache-2.0");
     }
     for (JsonNode entry : component.path("licenses")) {
       JsonNode licence = entry.path("license");
@@ -172,7 +176,8 @@ final class BillOfMaterials {
         table
             + String.join("\n", rows.stream().sorted().toList())
             + "\n"
-            + notice("jdbi3-core", EMBEDDED_CODE_NOTICES) + notice("ignite-client", IGNITE_NOTICE));
+            + notice("jdbi3-core", EMBEDDED_CODE_NOTICES)
+            + notice("ignite-client", IGNITE_NOTICE));
   }
 
   private String notice(String component, String text) {

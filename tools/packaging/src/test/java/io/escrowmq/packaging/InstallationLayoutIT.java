@@ -73,12 +73,19 @@ final class InstallationLayoutIT {
   @Test
   void anInstallationLoadsTheArchiveOfTheIgnitePlugin(@TempDir Path plugins) throws Exception {
     Path download = directory.resolve("plugin-ignite.tar.gz");
-    TarArchive.write(InstallationLayout.createPlugin(installationLayout.tree(), "ignite", directory.resolve("ignite")), "ignite", download);
+    TarArchive.write(
+        InstallationLayout.createPlugin(
+            installationLayout.tree(), "ignite", directory.resolve("ignite")),
+        "ignite",
+        download);
     Commands.succeed("tar", "-xzf", download.toString(), "-C", plugins.toString());
 
     assertThat(mq(Map.of("MQ_PLUGINS", plugins.toString()), "plugin", "list").printed())
         .containsPattern("engine +ignite +.*/ignite/storage-ignite.*[.]jar");
-    assertThat(plugins.resolve("ignite/licenses/README.md")).content().contains("| ignite-client ").doesNotContain("jdbi");
+    assertThat(plugins.resolve("ignite/licenses/README.md"))
+        .content()
+        .contains("| ignite-client ")
+        .doesNotContain("jdbi");
   }
 
   @Test

@@ -59,6 +59,8 @@ final class IgniteNode {
           network.listenAddresses = ["127.0.0.1"]
           network.nodeFinder { type = STATIC, netClusterNodes = %s }
           network.membership.scaleCube.metadataTimeoutMillis = 10000
+          # Halves the time until the cluster replaces a killed node.
+          network.membership.failurePingIntervalMillis = 1000
           clientConnector { port = %s, listenAddresses = ["127.0.0.1"] }
           rest.port = %s
           raft.fsync = true
