@@ -108,7 +108,7 @@ final class DeliveryChecker {
     live.copies()
         .forEach((key, copies) -> {
           if (copies > 1) {
-            violations.add(copies + " copies of " + key);
+            violations.add(copies + " copies of " + key + ": " + live.describeCopies(key));
           }
           if (!ledger.attempted.containsKey(key)) {
             violations.add("never sent: " + key);

@@ -26,7 +26,7 @@ final class VisibleLog implements AutoCloseable {
   private long batched;
 
   /** A visible message. */
-  record Seen(String key, int bodyHash, long bornMs, long storedMs) {}
+  record Seen(String key, String id, int bodyHash, long bornMs, long storedMs) {}
 
   VisibleLog(String nameServer, String name) throws MQClientException {
     consumer = new DefaultMQPullConsumer("crash-reader-" + name);
@@ -73,6 +73,7 @@ final class VisibleLog implements AutoCloseable {
     seen.add(
         new Seen(
             message.getKeys(),
+            message.getMsgId(),
             java.util.Arrays.hashCode(message.getBody()),
             message.getBornTimestamp(),
             message.getStoreTimestamp()));
@@ -89,6 +90,19 @@ final class VisibleLog implements AutoCloseable {
     queues
         .values()
         .forEach(list -> list.forEach(seen -> copies.merge(seen.key(), 1, Integer::sum)));
+    return copies;
+  }
+
+  /** Returns the address, id and times of each message with the key. */
+  List<String> describeCopies(String key) {
+    List<String> copies = new ArrayList<>();
+    queues.forEach((queue, seen) -> {
+      for (int offset = 0; offset < seen.size(); offset++) {
+        if (seen.get(offset).key().equals(key)) {
+          copies.add(queue + "@" + offset + " " + seen.get(offset));
+        }
+      }
+    });
     return copies;
   }
 
