@@ -21,7 +21,7 @@ record IgniteSnapshots(StoreReader live, StoredDecisions decisions, ReceiptDispa
 
   @Override
   public <T> T read(Function<StoreReads, T> reads) {
-    return live.inSnapshot(reader -> {
+    return live.inLongSnapshot(reader -> {
       StoreCaches caches = new StoreCaches(0, decisions);
       try {
         StoreRow store = StoreRow.read(reader);

@@ -27,7 +27,7 @@ final class StoreReader {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
   /** Ignite's default of ten minutes would end a backup. */
-  private static final long SNAPSHOT_TIMEOUT_MS = Duration.ofDays(7).toMillis();
+  private static final long LONG_SNAPSHOT_TIMEOUT_MS = Duration.ofDays(7).toMillis();
 
   private final IgniteConnection connection;
   private final String store;
@@ -115,11 +115,28 @@ final class StoreReader {
 
   /** Runs reads against one state of the store, which the first read determines. */
   <T> T inSnapshot(Function<StoreReader, T> reads) {
+    return inReadOnlyTransaction(IgniteConnection.OPERATION_TIMEOUT_MS, reads);
+  }
+
+  /** Like {@link #inSnapshot}, for a backup. */
+  <T> T inLongSnapshot(Function<StoreReader, T> reads) {
+    return inReadOnlyTransaction(
+        LONG_SNAPSHOT_TIMEOUT_MS,
+        reader -> {
+          // The client cannot roll back a transaction that began with a failed lookup, and Ignite
+          // would keep old row versions until the timeout. A query begins with a separate request.
+          var _ =
+              connection.query(reader.snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, "select 1");
+          return reads.apply(reader);
+        });
+  }
+
+  private <T> T inReadOnlyTransaction(long timeoutMs, Function<StoreReader, T> reads) {
     checkOpen();
     return snapshot != null
         ? reads.apply(this)
         : connection.inTransaction(
-            new TransactionOptions().readOnly(true).timeoutMillis(SNAPSHOT_TIMEOUT_MS),
+            new TransactionOptions().readOnly(true).timeoutMillis(timeoutMs),
             transaction -> reads.apply(new StoreReader(connection, store, transaction, null)));
   }
 
