@@ -50,7 +50,7 @@ public final class Bench {
         archive  sends with and without an archive, then sustained sends and reads with 20 ms to the bucket; needs SeaweedFS (weed);
                  takes --turns, --seconds, and --what sustained for that part alone
         ignite   plain and transactional sends on three Apache Ignite nodes, compared with batched inserts into the same cluster;
-                 takes --turns (default 5), --seconds (5) and one number of --threads (500)
+                 takes --turns (default 5), --seconds (5) and one number of --threads (1000; transactions use a fifth)
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
         history  10,000 topics and 1,000 groups: the size of seven days of history, the console's requests, and sends with and

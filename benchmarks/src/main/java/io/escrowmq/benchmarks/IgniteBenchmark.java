@@ -21,7 +21,14 @@ final class IgniteBenchmark {
   private static final String TOPIC = "bench";
   private static final int NODES = 3;
   private static final int BATCH_ROWS = 500;
-  private static final int WARM_UP_ROUNDS = 2;
+
+  /**
+   * A transaction inserts and deletes a half message, and inserts a message, a decision and an
+   * audit record.
+   */
+  private static final int ROWS_PER_TRANSACTION = 5;
+
+  private static final int WARM_UP_ROUNDS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final BenchmarkSetup setup;
@@ -33,7 +40,8 @@ final class IgniteBenchmark {
   IgniteBenchmark(BenchmarkSetup setup) {
     this.setup = setup;
     this.load = new ClientLoad(Duration.ofSeconds(setup.number("seconds", 5)));
-    this.threads = setup.number("threads", BATCH_ROWS);
+    // Half of the senders wait for the running commit, and the others form the next one.
+    this.threads = setup.number("threads", 2 * BATCH_ROWS);
     this.rounds = setup.number("turns", 5);
   }
 
@@ -66,8 +74,13 @@ final class IgniteBenchmark {
     RoundResults transactional = new RoundResults();
     long inserted = 0;
     for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
-      plain.add(round, send(producers, () -> producers.send(TOPIC)));
-      transactional.add(round, send(producers, () -> producers.sendInTransaction(TOPIC)));
+      plain.add(round, send(producers, threads, () -> producers.send(TOPIC)));
+      transactional.add(
+          round,
+          send(
+              producers,
+              Math.ceilDiv(threads, ROWS_PER_TRANSACTION),
+              () -> producers.sendInTransaction(TOPIC)));
       // The inserts come last, so that the baseline's snapshot for the recount includes all sends.
       LoadResult result = load.measure(1, () -> baseline.insert(BATCH_ROWS));
       inserts.add(round, result);
@@ -85,8 +98,9 @@ final class IgniteBenchmark {
   }
 
   /** Measures sends until the last message is visible. */
-  private LoadResult send(OfficialProducers producers, ClientLoad.Operation send) throws Exception {
-    LoadResult acknowledged = load.measure(threads, send);
+  private LoadResult send(OfficialProducers producers, int senders, ClientLoad.Operation send)
+      throws Exception {
+    LoadResult acknowledged = load.measure(senders, send);
     LoadResult visible =
         SendSeries.recount("ignite", acknowledged, () -> producers.visible(TOPIC) - sent, TIMEOUT);
     sent += acknowledged.operations();

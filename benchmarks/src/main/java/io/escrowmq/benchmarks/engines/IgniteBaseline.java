@@ -34,7 +34,9 @@ public final class IgniteBaseline implements AutoCloseable {
     messages = client.tables().table(TABLE).recordView();
     // A query without a read-write transaction can miss the latest commits of other clients.
     Transaction transaction = client.transactions().begin();
-    template = Tuple.copy(firstRow(transaction, "select * from " + TABLE + " limit 1"));
+    template =
+        Tuple.copy(
+            firstRow(transaction, "select * from " + TABLE + " where tags is not null limit 1"));
     transaction.rollback();
   }
 
@@ -55,9 +57,17 @@ public final class IgniteBaseline implements AutoCloseable {
         .set("unique_hash", ThreadLocalRandom.current().nextLong());
   }
 
-  /** Counts the messages of a store, at least as of the last insert. */
+  /**
+   * Counts the messages of a store, at least as of the last insert. The tag excludes the audit
+   * trail.
+   */
   public long count(String store) {
-    return firstRow(null, "select count(*) from " + TABLE + " where store = ?", store).longValue(0);
+    return firstRow(
+            null,
+            "select count(*) from " + TABLE + " where store = ? and tags = ?",
+            store,
+            template.stringValue("tags"))
+        .longValue(0);
   }
 
   private SqlRow firstRow(@Nullable Transaction transaction, String query, Object... arguments) {
