@@ -6,7 +6,7 @@
 
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>EscrowMQ</name>
   <description>Transactional messaging middleware with pluggable storage and protocols.</description>
