@@ -1,5 +1,6 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
@@ -311,8 +312,8 @@ public final class TransactionCoordinator implements AutoCloseable {
     Map<HoldGroup, Long> counts = storage.escrow().counts();
     Map<String, Long> statistics = new HashMap<>();
     statistics.put("delayed-pending", count(counts, HoldKind.DELAY));
-    statistics.put("transactions-open", count(counts, HoldKind.TRANSACTION));
-    statistics.put("transactions-parked", count(counts, HoldKind.PARKED));
+    statistics.put(BrokerStatistics.TRANSACTIONS_OPEN, count(counts, HoldKind.TRANSACTION));
+    statistics.put(BrokerStatistics.TRANSACTIONS_PARKED, count(counts, HoldKind.PARKED));
     statistics.put("transactions-oldest-open-ms", oldestOpenMs());
     statistics.put("transactions-waiting-for-producer", scheduler.waitingForProducer());
     effects.events().addTo(statistics);

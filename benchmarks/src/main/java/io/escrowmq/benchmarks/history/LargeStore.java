@@ -5,6 +5,7 @@ import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.history.StoredHistory;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.history.SeriesName;
@@ -93,7 +94,7 @@ final class LargeStore implements AutoCloseable {
     statistics.putAll(storage.maintenance().statistics());
     ToLongFunction<String> figure = name -> Objects.requireNonNull(statistics.get(name), name);
     return new HistorySize(
-        figure.applyAsLong("history-bytes"),
+        figure.applyAsLong(BrokerStatistics.HISTORY_BYTES),
         figure.applyAsLong("views-file-bytes"),
         figure.applyAsLong("applied-position"));
   }

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.ToldReaders;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.HashMap;
@@ -27,6 +28,11 @@ record ArchivedMaintenance(
       forRetention.close();
       forExpiry.close();
     };
+  }
+
+  @Override
+  public StorageUsage usage() {
+    return engine.usage();
   }
 
   @Override

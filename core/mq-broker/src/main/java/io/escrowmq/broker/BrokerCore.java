@@ -34,6 +34,7 @@ import io.escrowmq.broker.settings.TransactionRules;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.broker.writes.BrokerWrites;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -195,16 +196,16 @@ record BrokerCore(
     counters.decisionTimes.addTo(statistics);
     rewinds.addTo(statistics);
     history.addTo(statistics);
-    statistics.put("clock-jumped-ahead-ms", clock.jumpedAheadMs());
+    statistics.put(BrokerStatistics.CLOCK_JUMPED_AHEAD_MS, clock.jumpedAheadMs());
 
     authority.userTable().addTo(statistics);
     statistics.put("in-flight-bytes", admissionControl.inFlightBytes());
-    statistics.put("topics", (long) topicManager.count());
-    statistics.put("consumer-groups", (long) registry.table().count());
-    statistics.put("clients", registry.clients().count());
-    statistics.put("consumers", registry.consumers().count());
-    statistics.put("shared-client-ids", registry.consumers().sharedIdCount());
-    statistics.put("producers", registry.producers().count());
+    statistics.put(BrokerStatistics.TOPICS, (long) topicManager.count());
+    statistics.put(BrokerStatistics.CONSUMER_GROUPS, (long) registry.table().count());
+    statistics.put(BrokerStatistics.CLIENTS, registry.clients().count());
+    statistics.put(BrokerStatistics.CONSUMERS, registry.consumers().count());
+    statistics.put(BrokerStatistics.SHARED_CLIENT_IDS, registry.consumers().sharedIdCount());
+    statistics.put(BrokerStatistics.PRODUCERS, registry.producers().count());
     try {
       statistics.putAll(coordinator.statistics());
     } catch (StorageException e) {

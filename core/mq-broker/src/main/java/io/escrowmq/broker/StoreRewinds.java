@@ -5,6 +5,7 @@ import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.streams.StreamTaskFence;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -96,9 +97,10 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
 
   void addTo(Map<String, Long> statistics) {
     List<StoreRewind> rewinds = guard.rewinds();
-    statistics.put("store-rewinds", (long) rewinds.size());
+    statistics.put(BrokerStatistics.STORE_REWINDS, (long) rewinds.size());
     statistics.put(
-        "store-rewind-lost-messages", rewinds.stream().mapToLong(StoreRewind::lostMessages).sum());
+        BrokerStatistics.STORE_REWIND_LOST_MESSAGES,
+        rewinds.stream().mapToLong(StoreRewind::lostMessages).sum());
   }
 
   private static Bytes keyOf(StoreRewind rewind) {

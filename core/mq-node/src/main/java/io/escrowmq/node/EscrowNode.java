@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -205,17 +206,22 @@ public final class EscrowNode implements RunningServer {
   @Override
   public SortedMap<String, Long> statistics() {
     SortedMap<String, Long> merged = new TreeMap<>();
-    merge(merged, "storage-", storage.maintenance().statistics());
-    merge(merged, "broker-", broker.statistics());
+    merge(merged, STORAGE_PREFIX, storage.maintenance().statistics());
+    merge(merged, BROKER_PREFIX, broker.statistics());
     protocols.forEach(
         protocol -> merge(merged, protocol.id() + "-", protocol.server().statistics()));
     return merged;
   }
 
+  /** Returns the space that the store uses and has left. */
+  public StorageUsage storageUsage() {
+    return storage.maintenance().usage();
+  }
+
   /** Returns the broker's statistics, which remain available after the node is closed. */
   Map<String, Long> lastStatistics() {
     SortedMap<String, Long> counted = new TreeMap<>();
-    merge(counted, "broker-", broker.statistics());
+    merge(counted, BROKER_PREFIX, broker.statistics());
     return counted;
   }
 

@@ -13,6 +13,12 @@ import java.util.SortedMap;
 /** A running server, either standalone or one of several on a shared store. Thread-safe. */
 public sealed interface RunningServer extends AutoCloseable permits EscrowNode, ClusterServer {
 
+  /** Precedes the names of the broker's values in {@link #statistics}. */
+  String BROKER_PREFIX = "broker-";
+
+  /** Precedes the names of the engine's values in {@link #statistics}. */
+  String STORAGE_PREFIX = "storage-";
+
   /** Returns the settings with which the server was started. */
   NodeSettings settings();
 

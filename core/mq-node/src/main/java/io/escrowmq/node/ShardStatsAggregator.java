@@ -1,6 +1,11 @@
 package io.escrowmq.node;
 
+import static io.escrowmq.node.RunningServer.BROKER_PREFIX;
+import static io.escrowmq.node.RunningServer.STORAGE_PREFIX;
+
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageUsage;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,27 +41,27 @@ public final class ShardStatsAggregator<S> {
    */
   private static final Set<String> SHARED =
       Set.of(
-          "broker-topics",
-          "broker-consumer-groups",
-          "broker-clients",
-          "broker-consumers",
-          "broker-producers",
-          "broker-shared-client-ids",
-          "broker-link-sites",
-          "broker-link-sites-connected",
-          "broker-link-sites-silent",
-          "broker-link-sites-stopped",
-          "broker-link-sites-with-gap",
-          "broker-link-sites-reset",
-          "broker-link-sites-duplicated",
-          "storage-disk-bytes",
-          "storage-disk-used-percent",
+          BROKER_PREFIX + BrokerStatistics.TOPICS,
+          BROKER_PREFIX + BrokerStatistics.CONSUMER_GROUPS,
+          BROKER_PREFIX + BrokerStatistics.CLIENTS,
+          BROKER_PREFIX + BrokerStatistics.CONSUMERS,
+          BROKER_PREFIX + BrokerStatistics.PRODUCERS,
+          BROKER_PREFIX + BrokerStatistics.SHARED_CLIENT_IDS,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_CONNECTED,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_SILENT,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_STOPPED,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_WITH_GAP,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_RESET,
+          BROKER_PREFIX + BrokerStatistics.LINK_SITES_DUPLICATED,
+          STORAGE_PREFIX + StorageUsage.DISK_BYTES,
+          STORAGE_PREFIX + StorageUsage.DISK_USED_PERCENT,
           "storage-groups-written");
 
   /**
    * The gauge of free disk space, which is not summed because all shards of a server use one disk.
    */
-  private static final String FREE = "storage-free-bytes";
+  private static final String FREE = STORAGE_PREFIX + StorageUsage.FREE_BYTES;
 
   private final Function<S, Map<String, Long>> statistics;
   private final Function<S, Map<String, Long>> lastStatistics;
@@ -150,8 +155,8 @@ public final class ShardStatsAggregator<S> {
 
   private static boolean isCounter(String name) {
     return name.endsWith(COUNTER)
-        || name.contains("-bucket-")
-        || name.endsWith("s-sum")
+        || name.contains(BrokerStatistics.BUCKET_INFIX)
+        || name.endsWith("s" + BrokerStatistics.SUM_SUFFIX)
         || COUNTERS.contains(name);
   }
 

@@ -1,5 +1,7 @@
 package io.escrowmq.server.metrics;
 
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -24,24 +26,27 @@ final class LatencyHistogram {
 
   enum Kind {
     DECISION(
-        "escrowmq_broker_transaction_decision_",
-        "ms",
+        "escrowmq_broker_transaction_decision_seconds",
+        BrokerStatistics.TRANSACTION_DECISION_MS,
         1_000,
         "Time from the half message to the decision."),
     ACKNOWLEDGE(
-        "escrowmq_broker_acknowledge_",
-        "us",
+        "escrowmq_broker_acknowledge_seconds",
+        BrokerStatistics.ACKNOWLEDGE_US,
         1_000_000,
         "Time from a message's arrival until it was stored and acknowledged to its sender.");
 
     private final String name;
-    private final String statisticPrefix;
+    private final String sumName;
+    private final String bucketPrefix;
     private final double perSecond;
     private final String help;
 
-    Kind(String name, String unit, double perSecond, String help) {
+    Kind(String name, String statistic, double perSecond, String help) {
       this.name = name;
-      this.statisticPrefix = name + unit + "_";
+      String ofNode = RunningServer.BROKER_PREFIX + statistic;
+      this.sumName = NodeMetrics.metricName(ofNode + BrokerStatistics.SUM_SUFFIX);
+      this.bucketPrefix = NodeMetrics.metricName(ofNode + BrokerStatistics.BUCKET_INFIX);
       this.perSecond = perSecond;
       this.help = help;
     }
@@ -62,7 +67,7 @@ final class LatencyHistogram {
     buckets.forEach(counts::bucket);
     snapshots.metricSnapshot(
         HistogramSnapshot.builder()
-            .name(kind.name + "seconds")
+            .name(kind.name)
             .help(kind.help)
             .dataPoint(
                 HistogramDataPointSnapshot.builder()
@@ -73,20 +78,18 @@ final class LatencyHistogram {
   }
 
   private boolean tryAdd(String name, long value) {
-    if (!name.startsWith(kind.statisticPrefix)) {
-      return false;
-    }
-    String suffix = name.substring(kind.statisticPrefix.length());
-    if (suffix.equals("sum")) {
+    if (name.equals(kind.sumName)) {
       sumSeconds = value / kind.perSecond;
       return true;
     }
-    if (!suffix.startsWith("bucket_")) {
+    if (!name.startsWith(kind.bucketPrefix)) {
       return false;
     }
-    String bound = suffix.substring("bucket_".length());
+    String bound = name.substring(kind.bucketPrefix.length());
     buckets.put(
-        bound.equals("inf") ? Double.POSITIVE_INFINITY : Long.parseLong(bound) / kind.perSecond,
+        bound.equals(BrokerStatistics.UNBOUNDED)
+            ? Double.POSITIVE_INFINITY
+            : Long.parseLong(bound) / kind.perSecond,
         value);
     return true;
   }

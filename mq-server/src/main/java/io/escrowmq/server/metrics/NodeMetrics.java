@@ -10,6 +10,7 @@ import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -127,7 +128,9 @@ final class NodeMetrics implements MultiCollector {
   private static void labelSlowSends(Map<String, Long> values, GaugeCollector gauges) {
     for (StallCause cause : StallCause.values()) {
       String label = cause.name().toLowerCase(Locale.ROOT);
-      Long count = values.remove("escrowmq_broker_slow_sends_" + label + "_total");
+      Long count =
+          values.remove(
+              metricName(RunningServer.BROKER_PREFIX + BrokerStatistics.slowSendsTotal(cause)));
       if (count != null) {
         gauges.add("escrowmq_broker_slow_sends_total", Labels.of("cause", label), count);
       }
@@ -138,8 +141,12 @@ final class NodeMetrics implements MultiCollector {
     return node instanceof ClusterServer cluster ? cluster.statistics(shards) : node.statistics();
   }
 
+  static String metricName(String statistic) {
+    return "escrowmq_" + statistic.replace('-', '_');
+  }
+
   private void add(Map<String, Long> values, String statistic, long value) {
-    values.put("escrowmq_" + statistic.replace('-', '_'), value);
+    values.put(metricName(statistic), value);
     String compatible = help.rocketmq(statistic);
     if (compatible != null) {
       values.merge(compatible, value, Long::sum);

@@ -8,6 +8,7 @@ import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -183,12 +184,12 @@ public final class BrokerInspection {
     worst(held.stream().filter(it -> it.overdue() > 0), UndecidedTransactionSummary::overdue)
         .forEach(this::withoutProducer);
     long found = parked.stream().mapToLong(UndecidedTransactionSummary::count).sum();
-    long total = statistics.getOrDefault("transactions-parked", found);
+    long total = statistics.getOrDefault(BrokerStatistics.TRANSACTIONS_PARKED, found);
     return total + proposals.size();
   }
 
   private void sagas(Map<String, Long> statistics) {
-    long parked = statistics.getOrDefault("sagas-parked", 0L);
+    long parked = statistics.getOrDefault(BrokerStatistics.SAGAS_PARKED, 0L);
     if (parked > 0) {
       add(
           Code.SAGAS_PARKED,
@@ -198,7 +199,7 @@ public final class BrokerInspection {
           countOf(parked, "saga") + " parked: an operator must retry or answer the step",
           new DetailsLink("sagas?status=PARKED", "saga list --status parked"));
     }
-    long failing = statistics.getOrDefault("sagas-failing", 0L);
+    long failing = statistics.getOrDefault(BrokerStatistics.SAGAS_FAILING, 0L);
     if (failing > 0) {
       add(
           Code.SAGAS_FAILING,
@@ -208,8 +209,8 @@ public final class BrokerInspection {
           countOf(failing, "saga") + " with a step that keeps failing",
           new DetailsLink("sagas?status=FAILING", "saga list --status failing"));
     }
-    if (statistics.getOrDefault("sagas-running", 0L)
-            + statistics.getOrDefault("sagas-turning-back", 0L)
+    if (statistics.getOrDefault(BrokerStatistics.SAGAS_RUNNING, 0L)
+            + statistics.getOrDefault(BrokerStatistics.SAGAS_TURNING_BACK, 0L)
         > 0) {
       UnservedSagaStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
           .limit(MAX_FINDINGS_PER_CODE)
@@ -218,11 +219,11 @@ public final class BrokerInspection {
     broker.operations().sagaAdmin().sharedSteps().stream()
         .limit(MAX_FINDINGS_PER_CODE)
         .forEach(this::shared);
-    long waitedMs = statistics.getOrDefault("sagas-oldest-event-ms", 0L);
+    long waitedMs = statistics.getOrDefault(BrokerStatistics.SAGAS_OLDEST_EVENT_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       add(
           Code.SAGAS_STALLED,
-          statistics.get("sagas-events-waiting"),
+          statistics.get(BrokerStatistics.SAGAS_EVENTS_WAITING),
           null,
           nowMs - waitedMs,
           "Saga starts and step replies are waiting to be processed; see the server's log"
@@ -445,7 +446,7 @@ public final class BrokerInspection {
 
   private void load() {
     Operations.@Nullable Rate refused =
-        broker.operations().rates().get("overloaded-refusals-total");
+        broker.operations().rates().get(BrokerStatistics.OVERLOADED_REFUSALS_TOTAL);
     long lastMinute = refused == null ? 0 : Math.round(refused.minute() * 60);
     if (lastMinute > 0) {
       add(

@@ -5,6 +5,7 @@ import static io.escrowmq.server.overview.BrokerInspection.worst;
 
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
@@ -17,8 +18,8 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
   private static final Duration MIN_REPORTED_CLOCK_JUMP = Duration.ofMinutes(10);
 
   void rewinds(Map<String, Long> statistics) {
-    if (statistics.getOrDefault("store-rewinds", 0L) > 0) {
-      long lost = statistics.getOrDefault("store-rewind-lost-messages", 0L);
+    if (statistics.getOrDefault(BrokerStatistics.STORE_REWINDS, 0L) > 0) {
+      long lost = statistics.getOrDefault(BrokerStatistics.STORE_REWIND_LOST_MESSAGES, 0L);
       inspection.add(
           Code.STORE_REWOUND,
           lost,
@@ -48,7 +49,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     Duration unseen =
         Duration.ofMillis(
             Math.min(
-                statistics.getOrDefault("clock-jumped-ahead-ms", 0L),
+                statistics.getOrDefault(BrokerStatistics.CLOCK_JUMPED_AHEAD_MS, 0L),
                 broker.operations().retention().unseen().toMillis()));
     if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
       inspection.add(

@@ -4,6 +4,7 @@ import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import java.util.Map;
 
 /** The part of a {@link BrokerInspection} that reports how users' secrets are stored. */
@@ -12,7 +13,7 @@ record EncryptionInspection(BrokerInspection inspection) {
   private static final DetailsLink KEYS = new DetailsLink("access", "user keys");
 
   void secrets(Map<String, Long> statistics) {
-    long unencrypted = statistics.getOrDefault("secrets-unencrypted", 0L);
+    long unencrypted = statistics.getOrDefault(BrokerStatistics.SECRETS_UNENCRYPTED, 0L);
     if (unencrypted > 0) {
       inspection.add(
           Code.SECRETS_UNENCRYPTED,
@@ -23,7 +24,7 @@ record EncryptionInspection(BrokerInspection inspection) {
               .formatted(countOf(unencrypted, "user"), KeyRingSource.SETTING),
           KEYS);
     }
-    long unreadable = statistics.getOrDefault("secrets-unreadable", 0L);
+    long unreadable = statistics.getOrDefault(BrokerStatistics.SECRETS_UNREADABLE, 0L);
     if (unreadable > 0) {
       inspection.add(
           Code.SECRETS_UNREADABLE,
@@ -35,7 +36,7 @@ record EncryptionInspection(BrokerInspection inspection) {
               + " cannot be decrypted: set new secrets. The server's log names the users",
           KEYS);
     }
-    if (statistics.getOrDefault("key-file-unusable", 0L) > 0) {
+    if (statistics.getOrDefault(BrokerStatistics.KEY_FILE_UNUSABLE, 0L) > 0) {
       inspection.add(
           Code.KEY_FILE_UNUSABLE,
           "The key file has become unusable, so the server would not start again: repair the file",

@@ -5,12 +5,15 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -51,12 +54,16 @@ public final class LiveMetricsSampler implements SmartLifecycle {
     this.lifecycle = lifecycle;
   }
 
+  private record StoreSample(@Nullable Long openTransactions, StorageUsage usage) {
+    static final StoreSample UNKNOWN = new StoreSample(null, StorageUsage.UNKNOWN);
+  }
+
   /** The sampling state of one broker. Only the timer thread accesses the mutable fields. */
   private static final class BrokerSamples {
     private final LivePointHistory history;
     private Flow.@Nullable Totals before;
     private long beforeNanos;
-    private Map<String, Long> stored = Map.of();
+    private StoreSample stored = StoreSample.UNKNOWN;
     private long nextStoreQueryNanos;
 
     private BrokerSamples(TimeSource time) {
@@ -151,9 +158,9 @@ public final class LiveMetricsSampler implements SmartLifecycle {
               (now.pulled() - before.pulled()) / seconds,
               LatencyPercentile.ms(before.acknowledged(), now.acknowledged(), 0.5),
               LatencyPercentile.ms(before.acknowledged(), now.acknowledged(), 0.99),
-              brokerSamples.stored.get("broker-transactions-open"),
-              brokerSamples.stored.get("storage-used-bytes"),
-              brokerSamples.stored.get("storage-free-bytes")));
+              brokerSamples.stored.openTransactions(),
+              orNull(brokerSamples.stored.usage().usedBytes()),
+              orNull(brokerSamples.stored.usage().freeBytes())));
     }
     brokerSamples.before = now;
     brokerSamples.beforeNanos = nanos;
@@ -163,16 +170,18 @@ public final class LiveMetricsSampler implements SmartLifecycle {
    * Queries the number of open transactions and the disk usage. In a cluster, omits the disk usage,
    * which belongs to the shared store and not to one broker.
    */
-  private static Map<String, Long> stored(BrokerServices broker, RunningServer server) {
+  private static StoreSample stored(BrokerServices broker, RunningServer server) {
     try {
-      if (server instanceof EscrowNode) {
-        return server.statistics();
-      }
-      Long open = broker.operations().statistics().get("transactions-open");
-      return open == null ? Map.of() : Map.of("broker-transactions-open", open);
+      return new StoreSample(
+          broker.operations().statistics().get(BrokerStatistics.TRANSACTIONS_OPEN),
+          server instanceof EscrowNode node ? node.storageUsage() : StorageUsage.UNKNOWN);
     } catch (BrokerException | StorageException e) {
       log.debug("the store's statistics are unavailable", e);
-      return Map.of();
+      return StoreSample.UNKNOWN;
     }
+  }
+
+  private static @Nullable Long orNull(OptionalLong value) {
+    return value.isPresent() ? value.getAsLong() : null;
   }
 }

@@ -25,7 +25,7 @@ public interface Operations {
 
   /**
    * Returns gauges and counters by name (kebab-case, unit last). Reads the store, and omits the
-   * values that the store does not provide.
+   * values that the store does not provide. {@link BrokerStatistics} has names to look up.
    */
   Map<String, Long> statistics();
 

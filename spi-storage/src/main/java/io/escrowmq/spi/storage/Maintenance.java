@@ -40,12 +40,19 @@ public interface Maintenance {
   Verification verify();
 
   /**
-   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. The console
-   * charts two gauges if the engine provides them: {@code used-bytes}, the size of the store, and
-   * {@code free-bytes}, the space still available to the store. A store on a local file system may
-   * add {@code disk-bytes}, the size of that file system.
+   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Includes the
+   * values of {@link #usage}.
    */
   Map<String, Long> statistics();
+
+  /**
+   * Returns the space that the store uses and has left, on which the broker bases its disk guard
+   * and its warnings. Cheap. The default reads {@link #statistics}; an engine that overrides this
+   * method adds the result to its statistics with {@link StorageUsage#addTo}.
+   */
+  default StorageUsage usage() {
+    return StorageUsage.fromStatistics(statistics());
+  }
 
   /** Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap. */
   StorageHealth health();

@@ -1,12 +1,12 @@
 package io.escrowmq.storage.commitlog;
 
-import io.escrowmq.rocksdb.files.DiskUse;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogScanner;
@@ -99,13 +99,17 @@ record CommitLogMaintenance(
   }
 
   @Override
+  public StorageUsage usage() {
+    admission.checkOpen();
+    return files.pressure().use().usage(files.segments().sizeBytes() + files.views().fileBytes());
+  }
+
+  @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
     Map<String, Long> statistics = new HashMap<>(files.views().statistics());
     LogSegments segments = files.segments();
-    long logBytes = segments.sizeBytes();
-    statistics.put("log-bytes", logBytes);
-    statistics.put("used-bytes", logBytes + statistics.getOrDefault("views-file-bytes", 0L));
+    statistics.put("log-bytes", segments.sizeBytes());
     statistics.put("segments", (long) segments.all().size());
     statistics.put("spare-bytes", segments.spares().sizeBytes());
     statistics.put("segments-recycled", segments.recycledCount());
@@ -117,12 +121,7 @@ record CommitLogMaintenance(
     statistics.put("ring-used-bytes", frameRingBuffer.usedBytes());
     statistics.put("cold-read-bytes-total", records.coldReads().loadedBytes());
     statistics.put("cold-read-throttled-ms-total", records.coldReads().throttledMs());
-    DiskUse disk = files.pressure().use();
-    statistics.put("disk-used-percent", (long) disk.percent());
-    if (disk.totalBytes() > 0) {
-      statistics.put("free-bytes", disk.usableBytes());
-      statistics.put("disk-bytes", disk.totalBytes());
-    }
+    usage().addTo(statistics);
     return statistics;
   }
 

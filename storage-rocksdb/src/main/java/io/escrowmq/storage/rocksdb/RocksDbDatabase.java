@@ -312,6 +312,18 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     }
   }
 
+  long fileBytes() {
+    try (Access _ = families.enter()) {
+      return tableAndBlobBytes();
+    } catch (RocksDBException e) {
+      throw RocksDbFailures.reading("reading the size of RocksDB's files", e);
+    }
+  }
+
+  private long tableAndBlobBytes() throws RocksDBException {
+    return sum("rocksdb.total-sst-files-size") + blobBytes();
+  }
+
   Map<String, Long> statistics() {
     try (Access _ = families.enter()) {
       Map<String, Long> statistics = new HashMap<>();
@@ -320,7 +332,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       statistics.put("block-cache-bytes", nativeResources.cacheBytes());
       statistics.put("table-readers-bytes", readers);
       statistics.put("memory-tables-bytes", sum("rocksdb.cur-size-all-mem-tables"));
-      statistics.put("files-bytes", sum("rocksdb.total-sst-files-size") + blobBytes());
+      statistics.put("files-bytes", tableAndBlobBytes());
       statistics.put("compactions-pending-bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
       statistics.put("background-errors", rocks.getLongProperty("rocksdb.background-errors"));
       statistics.put("open-reads", (long) openReads() - 1);

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.rocksdb;
 
-import io.escrowmq.rocksdb.files.DiskUse;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -8,6 +7,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -78,6 +78,12 @@ record RocksDbMaintenance(
   }
 
   @Override
+  public StorageUsage usage() {
+    admission.checkOpen();
+    return pressure.use().usage(database.fileBytes());
+  }
+
+  @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
     Map<String, Long> statistics = new HashMap<>(database.statistics());
@@ -87,7 +93,6 @@ record RocksDbMaintenance(
       messages += bucket.stats().messages();
       bytes += bucket.stats().bytes();
     }
-    statistics.put("used-bytes", statistics.getOrDefault("files-bytes", 0L));
     statistics.put("messages", messages);
     statistics.put("messages-bytes", bytes);
     statistics.put("holds", HoldWriter.counts(database).values().stream().mapToLong(n -> n).sum());
@@ -95,12 +100,7 @@ record RocksDbMaintenance(
     statistics.put("syncs", committer.counters().syncs());
     statistics.put("batches", committer.counters().batches());
     statistics.put("pending-bytes", submitter.pendingBytes());
-    DiskUse disk = pressure.use();
-    statistics.put("disk-used-percent", (long) disk.percent());
-    if (disk.totalBytes() > 0) {
-      statistics.put("free-bytes", disk.usableBytes());
-      statistics.put("disk-bytes", disk.totalBytes());
-    }
+    usage().addTo(statistics);
     return statistics;
   }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ArchitectureTest {
   private static final int MAX_INSTANCE_FIELDS = 12;
-  private static final int MAX_SPI_METHODS = 8;
+  private static final int MAX_SPI_METHODS = 12;
 
   /**
    * Where time and randomness enter the program; everything else receives them through its

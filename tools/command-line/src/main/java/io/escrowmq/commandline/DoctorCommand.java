@@ -10,6 +10,7 @@ import io.escrowmq.commandline.machine.PortOwner;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.EncryptionKeyReport;
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.plugin.InstalledProvider;
 import io.escrowmq.node.plugin.PluginException;
 import io.escrowmq.node.plugin.ProviderRegistry;
@@ -17,6 +18,7 @@ import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsReport;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
@@ -184,7 +186,8 @@ final class DoctorCommand implements Callable<Integer> {
       boolean canSend = health.path("canSend").asBoolean();
       findings.add(DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
       checkHealth(canSend ? "" : health.path("reason").asString(""));
-      checkSecrets(cluster.path("statistics").path("broker-secrets-unencrypted").asLong(0));
+      String unencrypted = RunningServer.BROKER_PREFIX + BrokerStatistics.SECRETS_UNENCRYPTED;
+      checkSecrets(cluster.path("statistics").path(unencrypted).asLong(0));
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;

@@ -295,7 +295,7 @@ public final class BlockWriter {
   private void checkDiskSpace() {
     Maintenance store = engine.maintenance();
     if (store.health().state() == StorageHealth.State.FULL
-        && store.statistics().getOrDefault("disk-used-percent", 0L) >= MAX_DISK_PERCENT) {
+        && store.usage().diskUsedPercent().orElse(0) >= MAX_DISK_PERCENT) {
       throw new StorageException.Full(
           "the disk has no room for more blocks of queue "
               + queue.id()

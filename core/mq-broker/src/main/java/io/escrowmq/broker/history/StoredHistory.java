@@ -2,6 +2,7 @@ package io.escrowmq.broker.history;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.history.FindingEpisode;
 import io.escrowmq.spi.protocol.history.MetricHistory;
 import io.escrowmq.spi.protocol.history.ObservedFinding;
@@ -73,7 +74,7 @@ public final class StoredHistory implements MetricHistory, AutoCloseable {
 
   /** Adds the gauge for metrics. Never blocks. */
   public void addTo(Map<String, Long> statistics) {
-    statistics.put("history-bytes", series.sizeBytes());
+    statistics.put(BrokerStatistics.HISTORY_BYTES, series.sizeBytes());
   }
 
   /** Writes the samples and findings that are still in memory. */

@@ -4,6 +4,7 @@ import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -14,6 +15,7 @@ import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -141,12 +143,10 @@ public final class LinkEngine {
   private synchronized LinkStatus.ServerInfo serverInfo() {
     long nowMs = dependencies.steadyMs();
     if (server == null || nowMs - serverSampledAtMs >= DISK_SAMPLE_INTERVAL_MS) {
-      Map<String, Long> store = dependencies.storage().maintenance().statistics();
+      StorageUsage usage = dependencies.storage().maintenance().usage();
       server =
           new LinkStatus.ServerInfo(
-              version,
-              store.getOrDefault("used-bytes", -1L),
-              store.getOrDefault("free-bytes", -1L));
+              version, usage.usedBytes().orElse(-1), usage.freeBytes().orElse(-1));
       serverSampledAtMs = nowMs;
     }
     return server;
@@ -206,8 +206,10 @@ public final class LinkEngine {
   /** Adds the gauges for metrics. Served from memory. */
   public void addTo(Map<String, Long> statistics) {
     List<LinkedSite> all = sites.listed();
-    statistics.put("link-sites", (long) all.size());
-    statistics.put("link-sites-connected", all.stream().filter(LinkedSite::isConnected).count());
+    statistics.put(BrokerStatistics.LINK_SITES, (long) all.size());
+    statistics.put(
+        BrokerStatistics.LINK_SITES_CONNECTED,
+        all.stream().filter(LinkedSite::isConnected).count());
     Map<LinkStatus.ProblemKind, Long> counts =
         all.stream()
             .flatMap(
@@ -216,11 +218,11 @@ public final class LinkEngine {
     for (LinkStatus.ProblemKind kind : LinkStatus.ProblemKind.values()) {
       String name =
           switch (kind) {
-            case SILENT -> "link-sites-silent";
-            case STOPPED -> "link-sites-stopped";
-            case GAP -> "link-sites-with-gap";
-            case SITE_RESET -> "link-sites-reset";
-            case SITE_TWICE -> "link-sites-duplicated";
+            case SILENT -> BrokerStatistics.LINK_SITES_SILENT;
+            case STOPPED -> BrokerStatistics.LINK_SITES_STOPPED;
+            case GAP -> BrokerStatistics.LINK_SITES_WITH_GAP;
+            case SITE_RESET -> BrokerStatistics.LINK_SITES_RESET;
+            case SITE_TWICE -> BrokerStatistics.LINK_SITES_DUPLICATED;
           };
       statistics.put(name, counts.getOrDefault(kind, 0L));
     }

@@ -6,6 +6,7 @@ import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Bytes;
@@ -241,10 +242,11 @@ public final class UserTable {
     String active = current.keys().active().id();
     Map<String, Long> counts = new HashMap<>();
     keyIdByUser.values().forEach(keyId -> counts.merge(keyId, 1L, Long::sum));
-    statistics.put("secrets-unencrypted", counts.getOrDefault(KeyRing.PLAINTEXT, 0L));
-    statistics.put("secrets-unreadable", counts.getOrDefault(UNREADABLE, 0L));
+    statistics.put(
+        BrokerStatistics.SECRETS_UNENCRYPTED, counts.getOrDefault(KeyRing.PLAINTEXT, 0L));
+    statistics.put(BrokerStatistics.SECRETS_UNREADABLE, counts.getOrDefault(UNREADABLE, 0L));
     counts.keySet().removeAll(List.of(KeyRing.PLAINTEXT, UNREADABLE, active));
     statistics.put("secrets-with-old-key", counts.values().stream().reduce(0L, Long::sum));
-    statistics.put("key-file-unusable", current.problem().isPresent() ? 1L : 0L);
+    statistics.put(BrokerStatistics.KEY_FILE_UNUSABLE, current.problem().isPresent() ? 1L : 0L);
   }
 }

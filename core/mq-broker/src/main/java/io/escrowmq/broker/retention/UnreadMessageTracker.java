@@ -24,6 +24,7 @@ import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -411,7 +412,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   private boolean isNearlyTooLarge() {
     long maxBytes = settings.retention().store().maxBytes();
-    long usedBytes = storage.maintenance().statistics().getOrDefault("used-bytes", 0L);
+    long usedBytes = storage.maintenance().usage().usedBytes().orElse(0);
     return maxBytes != Long.MAX_VALUE && usedBytes > maxBytes / 100 * AT_RISK_PERCENT;
   }
 
@@ -429,9 +430,10 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   @Override
   public Optional<DiskSpace> diskSpace() {
-    Map<String, Long> store = BrokerExceptions.translate(storage.maintenance()::statistics);
-    return Optional.ofNullable(store.get("disk-bytes"))
-        .map(total -> new DiskSpace(total, store.getOrDefault("free-bytes", 0L)));
+    StorageUsage usage = BrokerExceptions.translate(storage.maintenance()::usage);
+    return usage.diskBytes().stream()
+        .mapToObj(total -> new DiskSpace(total, usage.freeBytes().orElse(0)))
+        .findFirst();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ public final class AckLatencyHistogram extends DurationHistogram {
   private final SlowSendCounter slowSends;
 
   AckLatencyHistogram(TimeSource time, Optional<StallLog> engineStalls) {
-    super("acknowledge-us", upperBoundsUs());
+    super(BrokerStatistics.ACKNOWLEDGE_US, upperBoundsUs());
     this.time = time;
     this.slowSends = new SlowSendCounter(time, engineStalls);
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class BrokerCounters {
 
   /** The time from the start of each transaction to its decision. */
   public final DurationHistogram decisionTimes =
-      new DurationHistogram("transaction-decision-ms", DECISION_BOUNDS_MS);
+      new DurationHistogram(BrokerStatistics.TRANSACTION_DECISION_MS, DECISION_BOUNDS_MS);
 
   public BrokerCounters(TimeSource time, Optional<StallLog> engineStalls) {
     this.flow = new TrafficMeters(time, engineStalls);
@@ -45,9 +46,9 @@ public final class BrokerCounters {
   }
 
   public void addTo(Map<String, Long> statistics) {
-    statistics.put("sent-messages-total", flow.allSent.messages.sum());
-    statistics.put("sent-bytes-total", flow.allSent.bytes.sum());
-    statistics.put("pulled-messages-total", flow.allPulled.messages.sum());
+    statistics.put(BrokerStatistics.SENT_MESSAGES_TOTAL, flow.allSent.messages.sum());
+    statistics.put(BrokerStatistics.SENT_BYTES_TOTAL, flow.allSent.bytes.sum());
+    statistics.put(BrokerStatistics.PULLED_MESSAGES_TOTAL, flow.allPulled.messages.sum());
     statistics.put("pulled-bytes-total", flow.allPulled.bytes.sum());
     statistics.put("delayed-held-total", heldDelayed.sum());
     statistics.put("delayed-released-total", releasedDelayed.sum());
@@ -56,7 +57,7 @@ public final class BrokerCounters {
     statistics.put("retried-messages-total", retried.sum());
     statistics.put("dead-letter-messages-total", deadLettered.sum());
     statistics.put("unread-deleted-messages-total", deletedUnread.sum());
-    statistics.put("overloaded-refusals-total", overloaded.sum());
+    statistics.put(BrokerStatistics.OVERLOADED_REFUSALS_TOTAL, overloaded.sum());
     statistics.put("background-errors-total", backgroundErrors.sum());
   }
 }

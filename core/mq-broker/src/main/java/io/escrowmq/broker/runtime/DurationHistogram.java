@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.Flow;
 import java.util.Arrays;
 import java.util.List;
@@ -41,10 +42,11 @@ public class DurationHistogram {
    */
   public void addTo(Map<String, Long> statistics) {
     for (int i = 0; i < counts.length; i++) {
-      String bound = i < upperBounds.length ? Long.toString(upperBounds[i]) : "inf";
-      statistics.put(name + "-bucket-" + bound, counts[i].sum());
+      String bound =
+          i < upperBounds.length ? Long.toString(upperBounds[i]) : BrokerStatistics.UNBOUNDED;
+      statistics.put(name + BrokerStatistics.BUCKET_INFIX + bound, counts[i].sum());
     }
-    statistics.put(name + "-sum", sum.sum());
+    statistics.put(name + BrokerStatistics.SUM_SUFFIX, sum.sum());
   }
 
   Flow.Times snapshot() {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.spi.storage.stalls.StallLog;
@@ -7,7 +8,6 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -72,8 +72,7 @@ final class SlowSendCounter {
 
   synchronized void addTo(Map<String, Long> statistics) {
     for (StallCause cause : StallCause.values()) {
-      String name = cause.name().toLowerCase(Locale.ROOT);
-      statistics.put("slow-sends-" + name + "-total", counts.getOrDefault(cause, 0L));
+      statistics.put(BrokerStatistics.slowSendsTotal(cause), counts.getOrDefault(cause, 0L));
     }
   }
 

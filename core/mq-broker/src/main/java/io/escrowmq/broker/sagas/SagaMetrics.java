@@ -2,6 +2,7 @@ package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageLog;
@@ -63,10 +64,10 @@ final class SagaMetrics {
   /** Adds the statistics that are kept in memory. */
   void addTo(Map<String, Long> statistics) {
     SagaTables.Progress now = progress;
-    statistics.put("sagas-running", now.count(SagaStatus.RUNNING));
-    statistics.put("sagas-turning-back", now.count(SagaStatus.TURNING_BACK));
-    statistics.put("sagas-failing", now.count(SagaStatus.FAILING));
-    statistics.put("sagas-parked", now.count(SagaStatus.PARKED));
+    statistics.put(BrokerStatistics.SAGAS_RUNNING, now.count(SagaStatus.RUNNING));
+    statistics.put(BrokerStatistics.SAGAS_TURNING_BACK, now.count(SagaStatus.TURNING_BACK));
+    statistics.put(BrokerStatistics.SAGAS_FAILING, now.count(SagaStatus.FAILING));
+    statistics.put(BrokerStatistics.SAGAS_PARKED, now.count(SagaStatus.PARKED));
     statistics.put("sagas-started-total", started.sum());
     statistics.put("sagas-completed-total", completed.sum());
     statistics.put("sagas-undone-total", undone.sum());
@@ -88,9 +89,10 @@ final class SagaMetrics {
     statistics.put("sagas-oldest-ms", nowMs - oldestMs);
     long waiting =
         used ? Math.max(0, storage.log().bounds(SagaTables.EVENTS).max() - now.offset()) : 0;
-    statistics.put("sagas-events-waiting", waiting);
+    statistics.put(BrokerStatistics.SAGAS_EVENTS_WAITING, waiting);
     statistics.put(
-        "sagas-oldest-event-ms", waiting == 0 ? 0 : waitedMs(storage.log(), now.offset(), nowMs));
+        BrokerStatistics.SAGAS_OLDEST_EVENT_MS,
+        waiting == 0 ? 0 : waitedMs(storage.log(), now.offset(), nowMs));
   }
 
   private Optional<Long> firstMs(SagaTables tables, SagaStatus status) {

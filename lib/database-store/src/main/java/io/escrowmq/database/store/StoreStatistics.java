@@ -4,6 +4,7 @@ import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.database.store.writing.JobQueue;
 import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.database.store.writing.TailCache;
+import io.escrowmq.spi.storage.StorageUsage;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,7 +19,7 @@ public final class StoreStatistics {
     Map<String, Long> statistics = new HashMap<>();
     statistics.put("visible-messages", counters.visibleMessages);
     statistics.put("visible-bytes", counters.visibleBytes);
-    statistics.put("used-bytes", counters.visibleBytes);
+    statistics.put(StorageUsage.USED_BYTES, counters.visibleBytes);
     statistics.put("holds", counters.holds);
     statistics.put("queues", (long) heads.size());
     statistics.put("groups-written", counters.lastGroup);

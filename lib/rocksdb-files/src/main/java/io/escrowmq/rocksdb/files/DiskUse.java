@@ -3,9 +3,11 @@ package io.escrowmq.rocksdb.files;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A sample of how full a store's file system is. The total size is 0 before the first sample. */
 public record DiskUse(Path directory, long usableBytes, long totalBytes) {
@@ -21,6 +23,16 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
 
   public int percent() {
     return totalBytes <= 0 ? 0 : (int) (100 - 100.0 * usableBytes / totalBytes);
+  }
+
+  /** Returns the usage of a store of the given size on this file system. */
+  public StorageUsage usage(long usedBytes) {
+    boolean sampled = totalBytes > 0;
+    return new StorageUsage(
+        OptionalLong.of(usedBytes),
+        sampled ? OptionalLong.of(usableBytes) : OptionalLong.empty(),
+        sampled ? OptionalLong.of(totalBytes) : OptionalLong.empty(),
+        OptionalLong.of(percent()));
   }
 
   /** Returns the error for a write that is rejected because disk use has reached the limit. */

@@ -209,6 +209,11 @@ public final class DeviceTopics implements AutoCloseable {
     return sessionContext.messageClock().isExpired(message);
   }
 
+  /** Returns the number of published messages that were stored since the start. */
+  public long storedMessages() {
+    return sessionContext.counters().value(SessionContext.Event.MESSAGES_STORED_TOTAL);
+  }
+
   /** Adds the gauges and counters of the device sessions to the map. Does not read the store. */
   public void addTo(Map<String, Long> statistics) {
     statistics.put(

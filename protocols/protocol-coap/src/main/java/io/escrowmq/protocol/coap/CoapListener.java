@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,11 +130,9 @@ final class CoapListener implements ProtocolServer {
 
   @Override
   public Map<String, Long> statistics() {
-    Map<String, Long> ofTopics = new HashMap<>();
-    coapContext.topics().addTo(ofTopics);
     Map<String, Long> statistics = new LinkedHashMap<>();
     statistics.put("observations", (long) routes.observations());
-    statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
+    statistics.put("messages-stored-total", coapContext.topics().storedMessages());
     statistics.putAll(coapContext.counters().statistics(CoapContext.Event.values()));
     return statistics;
   }

@@ -6,6 +6,7 @@ import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.Operations.Rate;
 import io.escrowmq.spi.protocol.RetentionReport.DiskSpace;
@@ -69,23 +70,31 @@ final class BrokerAdminHandler {
     put(table, "startAcceptSendRequestTimeStamp", operations.startedAtMs());
     table.put("runtime", runtime(Duration.ofMillis(nowMs - operations.startedAtMs())));
     table.put("brokerActive", "true");
-    Rate sent = rates.getOrDefault("sent-messages-total", NONE);
-    Rate pulled = rates.getOrDefault("pulled-messages-total", NONE);
+    Rate sent = rates.getOrDefault(BrokerStatistics.SENT_MESSAGES_TOTAL, NONE);
+    Rate pulled = rates.getOrDefault(BrokerStatistics.PULLED_MESSAGES_TOTAL, NONE);
     table.put("putTps", text(sent));
     for (String name :
         new String[] {"getTotalTps", "getFoundTps", "getTransferredTps", "getTransferedTps"}) {
       table.put(name, text(pulled));
     }
     table.put("getMissTps", text(NONE));
-    long sentTotal = statistics.getOrDefault("sent-messages-total", 0L);
+    long sentTotal = statistics.getOrDefault(BrokerStatistics.SENT_MESSAGES_TOTAL, 0L);
     put(table, "msgPutTotalTodayNow", sentTotal);
-    put(table, "msgGetTotalTodayNow", statistics.getOrDefault("pulled-messages-total", 0L));
+    put(
+        table,
+        "msgGetTotalTodayNow",
+        statistics.getOrDefault(BrokerStatistics.PULLED_MESSAGES_TOTAL, 0L));
     put(
         table,
         "putMessageAverageSize",
-        sentTotal == 0 ? 0 : statistics.getOrDefault("sent-bytes-total", 0L) / sentTotal);
+        sentTotal == 0
+            ? 0
+            : statistics.getOrDefault(BrokerStatistics.SENT_BYTES_TOTAL, 0L) / sentTotal);
     put(table, "putMessageTimesTotal", sentTotal);
-    put(table, "putMessageSizeTotal", statistics.getOrDefault("sent-bytes-total", 0L));
+    put(
+        table,
+        "putMessageSizeTotal",
+        statistics.getOrDefault(BrokerStatistics.SENT_BYTES_TOTAL, 0L));
     putDiskSpace(table, operations.retention().diskSpace());
     putPlaceholders(table);
     return RemotingResponse.json(object("table", table));

@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -219,6 +220,11 @@ final class LeaderStorage extends AssembledStorage {
     @Override
     public Verification verify() {
       return open().verify();
+    }
+
+    @Override
+    public StorageUsage usage() {
+      return open().usage();
     }
 
     @Override

@@ -241,6 +241,10 @@ public final class LogViews implements AutoCloseable {
     }
   }
 
+  public long fileBytes() {
+    return store.fileBytes();
+  }
+
   public Map<String, Long> statistics() {
     return Map.of(
         "views-memory-bytes", store.memoryBytes(),

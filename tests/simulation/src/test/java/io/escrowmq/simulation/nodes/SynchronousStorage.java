@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
@@ -98,6 +99,11 @@ final class SynchronousStorage extends ForwardingStorage {
     @Override
     public Verification verify() {
       return engine.verify();
+    }
+
+    @Override
+    public StorageUsage usage() {
+      return engine.usage();
     }
 
     @Override

@@ -11,10 +11,13 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +52,23 @@ public abstract class HealthContract extends StorageContract {
           assertThat(name).matches("[a-z0-9]+(-[a-z0-9]+)*");
           assertThat(value).isNotNull();
         });
+  }
+
+  @Test
+  void usageIsPlausibleAndPartOfTheStatistics() {
+    appendNumbered(20);
+    StorageUsage usage = storage().maintenance().usage();
+    Map<String, Long> measured = new HashMap<>();
+    usage.addTo(measured);
+
+    // Only the names are compared, because the values change between the two calls.
+    assertThat(storage().maintenance().statistics().keySet())
+        .as("values of usage() in statistics()")
+        .containsAll(measured.keySet());
+    assertThat(measured).allSatisfy((name, value) -> assertThat(value).as(name).isNotNegative());
+    assertThat(usage.diskUsedPercent().orElse(0)).isLessThanOrEqualTo(100);
+    assertThat(usage.freeBytes().orElse(0))
+        .isLessThanOrEqualTo(usage.diskBytes().orElse(Long.MAX_VALUE));
   }
 
   @Test
