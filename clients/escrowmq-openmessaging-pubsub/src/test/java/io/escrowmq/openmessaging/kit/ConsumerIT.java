@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code Consumer} and {@code BatchConsumer}, with every kind of listener. */
+@Tag("campaign")
 final class ConsumerIT {
 
   @RegisterExtension final Kit kit = new Kit();

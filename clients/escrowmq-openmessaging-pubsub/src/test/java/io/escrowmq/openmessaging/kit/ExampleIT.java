@@ -14,10 +14,12 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The example of the manual. */
+@Tag("campaign")
 final class ExampleIT {
 
   @RegisterExtension final Kit kit = new Kit();

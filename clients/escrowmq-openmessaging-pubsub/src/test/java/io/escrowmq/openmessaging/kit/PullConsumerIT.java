@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code PullConsumer}. */
+@Tag("campaign")
 final class PullConsumerIT {
 
   private static final long SLICE_MS = 200;

@@ -10,10 +10,12 @@ import io.openmessaging.producer.Producer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code Header}, {@code ExtensionHeader} and properties: what is sent is received. */
+@Tag("campaign")
 final class HeadersIT {
 
   private static final short HIGH = 9;

@@ -12,10 +12,12 @@ import io.openmessaging.manager.ResourceManager;
 import io.openmessaging.message.Message;
 import io.openmessaging.producer.Producer;
 import io.openmessaging.producer.TransactionalResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code ResourceManager}. */
+@Tag("campaign")
 final class ResourceManagerIT {
 
   @RegisterExtension final Kit kit = new Kit();

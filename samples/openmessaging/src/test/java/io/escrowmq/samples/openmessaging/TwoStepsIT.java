@@ -7,10 +7,12 @@ import io.escrowmq.server.process.ServerProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that {@link TwoSteps} prints the received message, also when it runs a second time. */
+@Tag("campaign")
 final class TwoStepsIT {
 
   @Test

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * repository.
  */
 @Tag("campaign")
+@Tag("engine-independent")
 final class DashboardCallsIT {
   private static final int TIMEOUT_MS = 20_000;
 

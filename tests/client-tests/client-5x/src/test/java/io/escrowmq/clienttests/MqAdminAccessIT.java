@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The commands of the official mqadmin 5.5.0 about users and access control lists. */
+@Tag("engine-independent")
 final class MqAdminAccessIT {
   @RegisterExtension
   static final ServerFixture SERVER =

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * the whole server, so this class has its own server.
  */
 @Tag("escrowmq-only")
+@Tag("engine-independent")
 final class MqAdminCommandsIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.own();
 
@@ -65,6 +66,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void messagesAreSentTracedAndPrinted() throws Exception {
     String topic = clients.topic(1);
     assertThat(
@@ -111,6 +114,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void ratesOfTopicsAndGroups() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("rated");
@@ -143,6 +148,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void listsOfTopicsAndGroupsComeFromFiles() throws Exception {
     String topic = clients.name("listed");
     String group = clients.name("listed-group");
@@ -163,6 +170,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void orderOfATopic() {
     String topic = clients.topic(1);
     assertThat(admin.run("updateOrderConf", "-t", topic, "-m", "put", "-v", broker() + ":4"))
@@ -174,6 +183,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void exports() throws Exception {
     Path folder = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "export-");
     assertThat(admin.run("exportConfigs", "-c", cluster(), "-f", folder.toString()))
@@ -186,12 +197,16 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void configurationOfTheNameServer() {
     assertThat(admin.run("getNamesrvConfig")).contains("============", "EscrowMQ");
     assertThat(admin.run("updateNamesrvConfig", "-k", "a", "-v", "b")).contains("CODE: 16");
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void whatHasNoMeaningHereIsRefusedPolitely() {
     String at = brokerAddress();
     String topic = clients.topic(1);
@@ -236,6 +251,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void timesOfSendsAreShownUntilItIsStopped() {
     assertThat(
             admin.until(
@@ -251,6 +268,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aTopicTakesItsKindOfMessagesOnly() throws Exception {
     String topic = clients.name("normal");
     assertThat(admin.run("updateTopic", "-c", cluster(), "-t", topic, "-a", "+message.type=NORMAL"))
@@ -268,6 +287,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aGroupRetriesAsItsPolicySays() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("retrying");
@@ -320,6 +341,8 @@ final class MqAdminCommandsIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aThrottledGroupGetsEverythingButSlowly() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("slow");

@@ -10,6 +10,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Removes a broker from the producers' routes, so no other test may share the server. */
 @Tag("escrowmq-only")
+@Tag("campaign")
+@Tag("every-database")
+@Tag("engine-independent")
 final class MqAdminDrainIT {
   @RegisterExtension
   static final ServerFixture SERVER =

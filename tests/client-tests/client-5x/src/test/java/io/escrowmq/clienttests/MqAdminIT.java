@@ -12,10 +12,12 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The commands of the official mqadmin 5.5.0 and what they print. */
+@Tag("engine-independent")
 final class MqAdminIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -68,6 +70,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void whatIsInATopic() throws Exception {
     String topic = clients.topic(2);
     clients.producer().send(message(topic, "one"));
@@ -92,6 +96,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aGroupThatIsSwitchedOffDoesNotConsume() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("off");
@@ -106,6 +112,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void whoIsThereAndHowFar() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("progress");
@@ -131,6 +139,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aGroupIsSwitchedToPopAndMovedBack() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("popping");
@@ -188,6 +198,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aConsumerIsAskedThroughItsBroker() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("asked");
@@ -213,6 +225,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void anOfflineGroupIsMovedByTime() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("moved");
@@ -230,6 +244,8 @@ final class MqAdminIT {
 
   /** Runs the commands of "Consumer groups" in docs/operating/command-line.md. */
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aQueueIsResetToAnOffset() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("exact");
@@ -247,6 +263,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aRunningGroupGoesBack() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("back");
@@ -262,6 +280,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void offsetsAreCloned() throws Exception {
     String topic = clients.topic(1);
     String from = clients.name("from");
@@ -276,6 +296,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void exportsAndFigures() throws Exception {
     String topic = clients.topic(1);
     clients.producer().send(message(topic, "one"));
@@ -289,6 +311,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void valuesOfANameServer() {
     String key = clients.name("key");
     assertThat(admin.run("updateKvConfig", "-s", "space", "-k", key, "-v", "value"))
@@ -297,6 +321,8 @@ final class MqAdminIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void whatNeedsNoCareHereSucceeds() {
     assertThat(admin.run("cleanExpiredCQ", "-b", brokerAddress())).contains("success");
     assertThat(admin.run("cleanUnusedTopic", "-b", brokerAddress())).contains("success");

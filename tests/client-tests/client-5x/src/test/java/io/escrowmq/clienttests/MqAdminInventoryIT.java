@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * rewrites that list.
  */
 @Tag("escrowmq-only")
+@Tag("engine-independent")
 final class MqAdminInventoryIT {
   private static final Path TESTS = Path.of("src/test/java/io/escrowmq/clienttests");
   private static final Path PAGE = Path.of("..", "..", "..", "docs", "rocketmq-compatibility.md");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * to its log.
  */
 @Tag("campaign")
+@Tag("engine-independent")
 final class MqAdminMonitorIT {
   private static final String LOG_TO_CONSOLE =
       """

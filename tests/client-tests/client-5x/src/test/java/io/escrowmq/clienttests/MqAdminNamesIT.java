@@ -19,6 +19,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the official mqadmin against one server with several broker names. */
 @Tag("escrowmq-only")
+@Tag("campaign")
+@Tag("every-database")
+@Tag("engine-independent")
 final class MqAdminNamesIT {
   private static final String CLUSTER = "DefaultCluster";
 

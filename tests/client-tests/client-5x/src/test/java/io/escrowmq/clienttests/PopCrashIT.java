@@ -17,6 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * flight.
  */
 @Tag("escrowmq-only")
+@Tag("campaign")
+@Tag("every-database")
 final class PopCrashIT {
   private static final long MINUTE = 60_000;
 

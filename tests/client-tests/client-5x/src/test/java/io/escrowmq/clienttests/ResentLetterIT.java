@@ -16,10 +16,14 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A dead letter that an operator sends again, as official consumers see it. */
+@Tag("campaign")
+@Tag("every-database")
+@Tag("engine-independent")
 final class ResentLetterIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.own();
 

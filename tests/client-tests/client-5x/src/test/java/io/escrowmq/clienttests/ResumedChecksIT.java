@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * the permission to update the topic; the permissions to send and read are not enough.
  */
 @Tag("escrowmq-only")
+@Tag("engine-independent")
 final class ResumedChecksIT {
   private static final int RESUME_CHECK_HALF_MESSAGE = 323;
   private static final int NO_PERMISSION = 16;

@@ -30,6 +30,8 @@ final class SeveralMessagesCrashIT {
   @RegisterExtension final TestClients clients = new TestClients(SERVER);
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aKillBetweenAddingAndDecidingLosesNothing() throws Exception {
     String topic = clients.topic(2);
     Inbox inbox = clients.inbox(topic);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions of several messages, with this project's client library and without it. */
 @Tag("escrowmq-only")
+@Tag("smoke")
 final class SeveralMessagesIT {
   private static final int OPEN = 30_001;
   private static final int ADD = 30_002;

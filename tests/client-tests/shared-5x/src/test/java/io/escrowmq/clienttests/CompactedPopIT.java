@@ -5,10 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.Map;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A POP consumer acknowledges across the gaps of a compacted topic. */
+@Tag("campaign")
+@Tag("every-database")
+@Tag("engine-independent")
 final class CompactedPopIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.controlled();
   @RegisterExtension final TestClients clients = new TestClients(SERVER);

@@ -7,6 +7,7 @@ import java.util.List;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.store.RemoteBrokerOffsetStore;
 import org.apache.rocketmq.client.impl.MQClientManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests broadcasting consumers that store their offsets on the server, each under its own name,
  * instead of in a file. They use the client's {@code setOffsetStore}.
  */
+@Tag("engine-independent")
 final class BroadcastOffsetsIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One server that clients see as three brokers. */
 @Tag("escrowmq-only")
+@Tag("engine-independent")
 final class BrokerNamesIT {
   @RegisterExtension
   static final ServerFixture SERVER =

@@ -8,10 +8,12 @@ import java.util.List;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Pulling consumers read across the gaps of a compacted topic. */
+@Tag("engine-independent")
 final class CompactedTopicIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.controlled();
   @RegisterExtension final TestClients clients = new TestClients(SERVER);

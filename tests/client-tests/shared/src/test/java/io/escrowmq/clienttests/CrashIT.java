@@ -36,6 +36,8 @@ final class CrashIT {
   @RegisterExtension final TestClients clients = new TestClients(SERVER);
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void everythingAcknowledgedIsDeliveredAfterAKill() throws Exception {
     String topic = clients.topic(4);
     DefaultMQProducer producer = clients.producer();
@@ -85,6 +87,8 @@ final class CrashIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void decisionsAreRememberedAfterAKill() throws Exception {
     String topic = clients.topic(1);
     HalfMessage committed = HalfMessage.send(clients.producer(), message(topic, "committed"));
@@ -166,6 +170,8 @@ final class CrashIT {
   }
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void aConsumerGoesOnFromItsCommittedOffset() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("group");

@@ -8,6 +8,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests delayed messages with the fixed delay levels, which both the 4.x and the 5.x client
  * support.
  */
+@Tag("smoke")
 final class DelayIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 

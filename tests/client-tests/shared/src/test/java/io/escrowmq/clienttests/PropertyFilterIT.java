@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Consumers that select messages by a SQL92 expression over their properties. */
+@Tag("engine-independent")
 final class PropertyFilterIT {
   /** SUBSCRIPTION_PARSE_FAILED. */
   private static final int REFUSED = 23;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests protocol behaviour on which clients rely, but which their APIs do not expose. */
+@Tag("engine-independent")
 final class ProtocolIT {
   private static final int GET_MAX_OFFSET = 30;
   private static final int SEND_MESSAGE_V2 = 310;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Members of a group come and go while messages flow: each message arrives, orderly consumers see
  * each queue in order and never two of them at once, and few messages arrive twice.
  */
+@Tag("engine-independent")
 final class RebalanceIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -41,6 +42,8 @@ final class RebalanceIT {
   @RegisterExtension final TestClients clients = new TestClients(SERVER);
 
   @Test
+  @Tag("campaign")
+  @Tag("every-database")
   void membersComeAndGo() throws Exception {
     run(3, 50);
   }

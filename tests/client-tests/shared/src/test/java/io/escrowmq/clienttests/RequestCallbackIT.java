@@ -12,10 +12,12 @@ import org.apache.rocketmq.client.producer.RequestCallback;
 import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.common.message.Message;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a request whose reply is delivered to a callback. */
+@Tag("engine-independent")
 final class RequestCallbackIT {
   private static final long TIMEOUT_MS = 30_000;
 

@@ -16,10 +16,12 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a producer that blocks until the reply to its request arrives. */
+@Tag("engine-independent")
 final class RequestReplyIT {
   private static final long TIMEOUT_MS = 30_000;
 

@@ -16,10 +16,12 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A message on which a consumer fails is retried later, and finally becomes a dead letter. */
+@Tag("smoke")
 final class RetryIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 

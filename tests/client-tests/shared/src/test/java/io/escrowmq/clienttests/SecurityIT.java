@@ -36,6 +36,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests clients that sign their requests, and clients that must be rejected. */
 @Tag("escrowmq-only")
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("engine-independent")
+@Tag("smoke")
 final class SecurityIT {
   private static final String OPEN = "open-topic";
   private static final String CLOSED = "closed-topic";

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Where a new group begins in a queue whose head the retention has deleted. */
 @Tag("escrowmq-only")
+@Tag("campaign")
+@Tag("every-database")
 final class StartingPointIT {
   private static final int QUERY_CONSUMER_OFFSET = 14;
   private static final long SEED = 20_261_123;

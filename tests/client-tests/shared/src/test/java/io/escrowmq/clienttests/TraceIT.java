@@ -9,6 +9,7 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests message traces, which clients write to a trace topic and look up by message id. A trace
  * record is text, and its first field is its type.
  */
+@Tag("engine-independent")
 final class TraceIT {
   private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
   private static final char FIELD_END = '\u0001';

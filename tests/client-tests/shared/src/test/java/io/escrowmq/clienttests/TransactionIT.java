@@ -17,10 +17,12 @@ import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.client.producer.TransactionSendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The transactional producer as applications use it. */
+@Tag("smoke")
 final class TransactionIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 

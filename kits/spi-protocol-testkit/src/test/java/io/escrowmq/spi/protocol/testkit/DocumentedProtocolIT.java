@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/add-a-protocol.md} to the letter: its code must pass every suite. */
+@Tag("campaign")
 final class DocumentedProtocolIT {
 
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-protocol.md");

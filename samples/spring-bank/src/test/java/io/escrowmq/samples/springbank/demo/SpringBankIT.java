@@ -24,6 +24,7 @@ class SpringBankIT {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   @Test
+  @Tag("campaign")
   void moneyIsConservedWhileTheModeChangesFromOutboxToHalf() {
     assertConserved(run("--server-jar", SERVER, "--seconds", "1", "--kills", "1"));
     assertThat(text(out)).containsPattern("modes +outbox, half");
@@ -52,6 +53,7 @@ class SpringBankIT {
   }
 
   @Test
+  @Tag("campaign")
   void saysWhyAServerCannotBeStarted(@TempDir Path folder) throws Exception {
     Path jar = Files.writeString(folder.resolve("server.jar"), "this is not a jar");
 

@@ -11,6 +11,7 @@ import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.TestClock;
 import io.escrowmq.test.TestSteps;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -20,6 +21,7 @@ import org.springframework.boot.test.context.TestConfiguration;
 @EscrowTest
 @SpringBootTest(
     properties = {"spring.config.name=agency", "spring.datasource.url=jdbc:h2:mem:agency"})
+@Tag("campaign")
 class TripsIT {
   @Autowired Trips trips;
 

@@ -22,6 +22,7 @@ import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a server that requires authentication and TLS, and that is killed. */
@@ -90,6 +91,7 @@ final class OwnServerIT {
   }
 
   @Test
+  @Tag("campaign")
   void aPushConsumerFindsTheOnlyBrokerOfACluster() throws Exception {
     String member;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -10,12 +10,14 @@ import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** While the server is paused, calls time out. Clients recover when the server resumes. */
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("campaign")
 final class TimeoutIT {
 
   /**

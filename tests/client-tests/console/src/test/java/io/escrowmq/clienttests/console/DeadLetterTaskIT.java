@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
 
 /** An operator resends, moves, exports and purges dead letters, and cancels a delayed message. */
 @ExtendWith(OperatorFixture.Resolver.class)
+@Tag("campaign")
 final class DeadLetterTaskIT {
   private static final String LETTERS = "/dead-letters/refunder";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

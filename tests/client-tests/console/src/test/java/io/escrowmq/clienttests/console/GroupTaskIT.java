@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
@@ -19,6 +20,7 @@ import org.openqa.selenium.By;
  * An operator finds the cause of a lag, pauses a group, changes its retries and resets one queue.
  */
 @ExtendWith(OperatorFixture.Resolver.class)
+@Tag("campaign")
 final class GroupTaskIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
@@ -121,6 +122,7 @@ final class HistoryTaskIT {
   }
 
   @Test
+  @Tag("campaign")
   void theAuditLogShowsReadableChangesOfARange(OperatorFixture fixture) throws Exception {
     fixture.rest().send(201, "PUT", "/topics/yearly", "{'retention':{'maxAge':'365d'}}");
     fixture.rest().send(200, "PUT", "/topics/yearly", "{'retention':{'maxAge':'400d'}}");
@@ -134,6 +136,7 @@ final class HistoryTaskIT {
   }
 
   @Test
+  @Tag("campaign")
   void topicsAreSortedBySizeAndSystemTopicsAreHidden(OperatorFixture fixture) throws Exception {
     fixture.rest().send(201, "POST", "/topics", "{'name':'sized-a','queues':1}");
     fixture.rest().send(201, "POST", "/topics", "{'name':'sized-b','queues':1}");

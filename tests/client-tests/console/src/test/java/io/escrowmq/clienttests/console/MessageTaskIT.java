@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.openqa.selenium.By;
 
 /** An operator finds, follows, sends and downloads payments. */
 @ExtendWith(OperatorFixture.Resolver.class)
+@Tag("campaign")
 final class MessageTaskIT {
   private static final int PAYMENTS = 120;
 

@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that share a store report separately, and the console shows the selected broker. */
+@Tag("campaign")
 final class SeveralBrokersIT {
 
   private static final String FIRST = "escrowmq-0";

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/add-a-storage-engine.md} to the letter: its code must pass every suite. */
+@Tag("campaign")
 class DocumentedEngineIT {
 
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-storage-engine.md");
