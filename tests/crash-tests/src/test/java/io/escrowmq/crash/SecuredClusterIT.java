@@ -280,8 +280,14 @@ final class SecuredClusterIT {
         });
     Shutdown.start(app::shutdown);
     DefaultMQProducer wrong = producer(one, "app", "guess");
+    // The route lookup is the first signed request. A send would hide its response code.
+    assertThatThrownBy(() -> wrong.fetchPublishMessageQueues("shared"))
+        .rootCause()
+        .hasMessageContaining("has a different secret")
+        .isInstanceOfSatisfying(
+            MQClientException.class, e -> assertThat(e.getResponseCode()).isEqualTo(NO_PERMISSION));
     assertThatThrownBy(() -> wrong.send(new Message("shared", "no".getBytes(UTF_8))))
-        .isInstanceOf(Exception.class);
+        .isInstanceOf(MQClientException.class);
     Shutdown.start(wrong::shutdown);
     two.restart();
   }

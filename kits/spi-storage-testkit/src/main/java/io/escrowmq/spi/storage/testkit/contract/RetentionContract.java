@@ -160,9 +160,7 @@ public abstract class RetentionContract extends StorageContract {
   void aWrongClockMakesNothingOld() {
     openWith(MAX_AGE, Long.MAX_VALUE);
     assertThat(storage().maintenance().clock().isPresent()).isEqualTo(engine().seesTimePass());
-    if (!engine().seesTimePass()) {
-      return;
-    }
+    assumeTrue(engine().seesTimePass(), "the engine has no retention clock");
     hold(id(1), PAYMENTS, "released");
     Outcome release = apply(new Mutation.Release(id(1)));
     appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
