@@ -119,6 +119,7 @@ record ConnectionOptions(
       return Optional.of(new URI(text))
           .filter(uri -> uri.getHost() != null && uri.getUserInfo() == null)
           .filter(uri -> uri.getPort() != 0 && uri.getPort() <= MAX_PORT)
+          .filter(uri -> !uri.getAuthority().endsWith(":"))
           .filter(uri ->
               uri.getPath().length() <= 1 && uri.getQuery() == null && uri.getFragment() == null);
     } catch (URISyntaxException e) {

@@ -75,8 +75,9 @@ final class GroupCommitter {
    * @param closing whether to give up the attempts to determine an unknown outcome
    */
   void commit(Group group, BooleanSupplier closing) {
+    long headsPosition = queues.write(session.committed(), group.overlay, group.changes);
     try {
-      queues.commit(session, group.overlay, group.changes);
+      session.commit(group.overlay.counters, headsPosition, group.changes);
     } catch (StorageException e) {
       resolve(closing);
       if (session.committed().counters().lastGroup != group.overlay.counters.lastGroup) {
@@ -150,6 +151,8 @@ final class GroupCommitter {
       IgniteTables.write(
           group.changes, put.table(), new TableRow(put.key(), put.value(), ++counters.lastVersion));
     }
-    queues.commit(session, group.overlay, group.changes);
+    long headsPosition = queues.write(session.committed(), group.overlay, group.changes);
+    session.commit(counters, headsPosition, group.changes);
+    queues.onCommitted(group.overlay, session.committed());
   }
 }

@@ -69,9 +69,12 @@ final class QueueRows {
     return heads;
   }
 
-  /** Commits a group with its new and trimmed queues, and with a checkpoint if one is due. */
-  void commit(StoreSession session, GroupOverlay group, RowChanges changes) {
-    long saved = session.committed().headsPosition();
+  /**
+   * Adds a group's new and trimmed queues, and a checkpoint if one is due. Returns the position of
+   * the last checkpoint.
+   */
+  long write(StoreRow store, GroupOverlay group, RowChanges changes) {
+    long saved = store.headsPosition();
     boolean checkpoint = group.counters.lastPosition - saved >= CHECKPOINT_INTERVAL;
     Map<QueueId, QueueHead> due = new HashMap<>(checkpoint ? unsaved : Map.of());
     for (Head head : group.heads.values()) {
@@ -89,7 +92,7 @@ final class QueueRows {
     if (checkpoint) {
       positions.checkpoint(reader, saved, group, changes);
     }
-    session.commit(group.counters, checkpoint ? group.counters.lastPosition : saved, changes);
+    return checkpoint ? group.counters.lastPosition : saved;
   }
 
   void onCommitted(GroupOverlay group, StoreRow store) {

@@ -7,9 +7,18 @@ import static io.escrowmq.storage.ignite.TestStore.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.database.store.history.CommitMark;
+import io.escrowmq.database.store.history.LastCommitFile;
+import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
@@ -20,14 +29,17 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.ignite.lang.IgniteException;
 import org.apache.ignite.table.RecordView;
 import org.apache.ignite.table.Tuple;
@@ -197,6 +209,76 @@ class IgniteFaultsIT {
   }
 
   @Test
+  void positionsSurviveTheCheckpointAfterARewind() {
+    QueueId bulk = new QueueId("bulk", 0);
+    WriteBatch checkpoint =
+        WriteBatch.of(
+            Collections.nCopies(4_096, new Mutation.Append(bulk, SampleMessages.message(bulk, "")))
+                .toArray(Mutation[]::new));
+    Tuple earlier;
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      storage.write(checkpoint).toCompletableFuture().join();
+      storage.write(WriteBatch.of(checkpoint.mutations().getFirst())).toCompletableFuture().join();
+      earlier = admin.view(MQ_STORE).get(null, storeKey()).set("owner", "");
+      append(storage, "lost").join();
+    }
+    rewind(earlier);
+
+    try (Storage storage = store.open()) {
+      storage.write(checkpoint).toCompletableFuture().join();
+      assertThat(List.of(4_096L, 4_097L, 4_098L))
+          .allMatch(position -> storage.log().at(position).isPresent());
+    }
+  }
+
+  @Test
+  void aGroupWhoseCheckpointCannotBeReadIsNotAcknowledged() {
+    store.open().close();
+    String name = store.options().store();
+    StoreReader failing = new StoreReader(admin, name);
+    StoreCaches caches = new StoreCaches(0, new StoredDecisions());
+    GroupCommitter committer =
+        new GroupCommitter(
+            new StoreSession(admin, new StoreReader(admin, name), new LockingQueries(admin)),
+            failing,
+            caches,
+            new RewindDetector(
+                new LastCommitFile(Path.of(""), name),
+                CommitMark.NONE,
+                caches.heads(),
+                new ManualTimeSource()),
+            () -> {});
+    committer.open(_ -> {});
+    GroupCommitter.Group group = committer.begin();
+    group.overlay().counters.lastPosition = 4_096;
+    failing.close();
+
+    assertThatThrownBy(() -> committer.commit(group, () -> false))
+        .isInstanceOf(StorageException.Closed.class);
+  }
+
+  /** Two ids, because only the lookup of several keys depends on the observable timestamp. */
+  @Test
+  void decisionsWhoseResponseIsLostAreNotReversed() {
+    List<HoldId> ids = List.of(new HoldId(1, 1), new HoldId(1, 2));
+    Message message = SampleMessages.message(TestStore.QUEUE, "held");
+    try (Storage storage = proxied.open()) {
+      writeEach(
+          storage,
+          ids,
+          id -> new Mutation.Hold(id, TestStore.QUEUE, message, HoldKind.DELAY, 1, Bytes.EMPTY));
+      proxy.inject(CommitProxy.Fault.LOSE_RESPONSE);
+      writeEach(storage, ids, Mutation.Discard::new);
+      writeEach(storage, ids, Mutation.Release::new);
+
+      assertThat(texts(storage)).isEmpty();
+      assertThat(ids)
+          .allMatch(id -> storage.escrow().status(id).state() == HoldStatus.State.DISCARDED);
+    }
+  }
+
+  @Test
   void aChangedBodyIsReportedAsCorrupt() {
     try (Storage storage = store.open()) {
       append(storage, "m0").join();
@@ -244,6 +326,14 @@ class IgniteFaultsIT {
         """);
     assertThatThrownBy(store.with("schema", "lossy")::open)
         .hasMessageContaining("HIGH_AVAILABILITY");
+  }
+
+  private static void writeEach(
+      Storage storage, List<HoldId> ids, Function<HoldId, Mutation> mutation) {
+    storage
+        .write(WriteBatch.of(ids.stream().map(mutation).toArray(Mutation[]::new)))
+        .toCompletableFuture()
+        .join();
   }
 
   private void rewind(Tuple storeRow) {

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.storage.InvalidOptions;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.apache.ignite.internal.client.HostAndPort;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +33,7 @@ class IgniteOptionsTest {
   @CsvSource({
     "addresses, ''",
     "addresses, 'db1,'",
+    "addresses, db1:",
     "addresses, db1:70000",
     "addresses, http://db1:10800",
     "addresses, mq:hidden@db1",
@@ -47,6 +52,55 @@ class IgniteOptionsTest {
         .hasMessageNotContaining("hidden")
         .isInstanceOfSatisfying(
             InvalidOptions.class, e -> assertThat(e.reasons()).containsOnlyKeys(key));
+  }
+
+  @Test
+  void randomAddressesAreRefusedOrMeanTheSameHostsToIgnite() {
+    long seed = Long.getLong("escrowmq.seed", 75);
+    Random random = new Random(seed);
+    List<String> parts =
+        List.of(
+            "db1",
+            "127.0.0.1",
+            "[::1]",
+            ":10800",
+            ":0",
+            ":",
+            ",",
+            " ",
+            "/",
+            "@",
+            "?",
+            "#",
+            "%",
+            "_",
+            ".",
+            "é");
+    int accepted = 0;
+    for (int i = 0; i < 3_000; i++) {
+      String text =
+          random
+              .ints(random.nextInt(5), 0, parts.size())
+              .mapToObj(parts::get)
+              .collect(Collectors.joining());
+      ConnectionOptions parsed;
+      try {
+        parsed = IgniteOptions.of(Map.of("addresses", text)).connection();
+      } catch (InvalidOptions e) {
+        assertThat(e.reasons()).as("seed %s: %s", seed, text).containsOnlyKeys("addresses");
+        continue;
+      }
+      accepted++;
+      assertThat(parsed.addresses())
+          .as("seed %s: %s", seed, text)
+          .hasSameSizeAs(text.split(",", -1))
+          .map(address -> HostAndPort.parse(address, 10_800, "seed " + seed).host())
+          .isEqualTo(
+              parsed.managementUrls().stream()
+                  .map(url -> url.getHost().replaceAll("[\\[\\]]", ""))
+                  .toList());
+    }
+    assertThat(accepted).isGreaterThan(100);
   }
 
   @Test
