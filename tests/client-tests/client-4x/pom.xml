@@ -25,8 +25,8 @@
     <!-- Error Prone checks the same sources in client-5x. -->
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.65.Final</netty.version>
-    <!-- client-5x covers recovery after a kill, the start offset of a new group, rebalancing and broker names in every build. -->
-    <test.only-in-campaigns>%regex[.*(BrokerNames|Crash|Rebalance|StartingPoint)IT.*]</test.only-in-campaigns>
+    <!-- A tag expression. client-5x runs the same tests, so only campaigns repeat all of them. -->
+    <test.campaign-only-groups>!smoke</test.campaign-only-groups>
   </properties>
 
   <dependencies>
@@ -125,9 +125,7 @@
             <!-- How often the client rebalances without a notification (default: 20 s). -->
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
-          <excludes>
-            <exclude>${test.only-in-campaigns}</exclude>
-          </excludes>
+          <excludedGroups>${test.excluded-groups} | ${test.campaign-only-groups}</excludedGroups>
         </configuration>
       </plugin>
     </plugins>
@@ -137,7 +135,7 @@
     <profile>
       <id>campaign</id>
       <properties>
-        <test.only-in-campaigns>none</test.only-in-campaigns>
+        <test.campaign-only-groups>none</test.campaign-only-groups>
       </properties>
     </profile>
   </profiles>

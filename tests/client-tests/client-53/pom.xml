@@ -25,8 +25,8 @@
     <!-- Error Prone checks the same sources in client-5x. -->
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.130.Final</netty.version>
-    <!-- Runs only in campaigns: every build tests this client version through the official Spring starter (client-tests/spring). -->
-    <skipITs>true</skipITs>
+    <!-- A tag expression for all tests: every build tests this client version through the official Spring starter (client-tests/spring). -->
+    <test.campaign-only-groups>any() | none()</test.campaign-only-groups>
   </properties>
 
   <dependencies>
@@ -126,6 +126,7 @@
             <!-- How often the client rebalances without a notification (default: 20 s). -->
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
+          <excludedGroups>${test.excluded-groups} | ${test.campaign-only-groups}</excludedGroups>
           <excludes>
             <!-- The synchronous request() of this client version fails immediately against any server (apache/rocketmq issue 9319). -->
             <exclude>**/RequestReplyIT.java</exclude>
@@ -147,7 +148,7 @@
     <profile>
       <id>campaign</id>
       <properties>
-        <skipITs>false</skipITs>
+        <test.campaign-only-groups>none</test.campaign-only-groups>
       </properties>
     </profile>
   </profiles>

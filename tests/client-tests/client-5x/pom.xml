@@ -22,14 +22,8 @@
     <escrowmq.test.settings />
     <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
-    <!-- These tests do not depend on the engine, so they run on the other engines only in campaigns, which saves minutes: admin tools, permissions,
-         rebalancing, filters, response codes and coordination between clients. compatibility-tests opens the data that they store on every engine. -->
-    <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|Compacted(Pop|Topic)|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)IT.*]</test.not-everywhere>
-    <!-- Only the tests of transactions, delays and retries run on this engine. The cluster campaign of crash-tests kills servers on it. -->
-    <test.not-on-postgresql>%regex[.*clienttests.(BrokerFeatures|Crash|Pop|PopCrash|PullConsumer|PushConsumer|Query|Rights|Send|SeveralMessagesCrash|StartingPoint)IT.*]</test.not-on-postgresql>
-    <!-- Two runs happen only in campaigns. RocksDB is tested in every build by the contract kit and by crash-tests with the official clients. H2 is for
-         development and shares the engine's code with PostgreSQL. -->
-    <test.campaign-phase>none</test.campaign-phase>
+    <!-- A tag expression: the tests that only campaigns repeat on PostgreSQL. -->
+    <test.campaign-only-groups>!smoke | engine-independent</test.campaign-only-groups>
     <netty.version>4.1.130.Final</netty.version>
   </properties>
 
@@ -183,55 +177,15 @@
             </configuration>
           </execution>
           <execution>
-            <id>on-rocksdb</id>
-            <phase>${test.campaign-phase}</phase>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <reportNameSuffix>rocksdb</reportNameSuffix>
-              <!-- The kill campaign of crash-tests runs on this engine too. -->
-              <excludes>
-                <exclude>**/CrashIT.java</exclude>
-                <exclude>**/SeveralMessagesCrashIT.java</exclude>
-                <exclude>${test.not-everywhere}</exclude>
-                <exclude>**/TlsIT.java</exclude>
-              </excludes>
-              <systemPropertyVariables>
-                <escrowmq.test.settings>--escrowmq.storage.type=rocksdb ${escrowmq.test.settings}</escrowmq.test.settings>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>on-h2</id>
-            <phase>${test.campaign-phase}</phase>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <reportNameSuffix>h2</reportNameSuffix>
-              <!-- The contract kit covers kills on this engine. -->
-              <excludes>
-                <exclude>**/CrashIT.java</exclude>
-                <exclude>**/SeveralMessagesCrashIT.java</exclude>
-                <exclude>${test.not-everywhere}</exclude>
-                <exclude>**/TlsIT.java</exclude>
-              </excludes>
-              <systemPropertyVariables>
-                <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url=jdbc:h2:file:{data}/h2 ${escrowmq.test.settings}</escrowmq.test.settings>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
             <id>on-postgresql</id>
             <goals>
               <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>postgresql</reportNameSuffix>
+              <excludedGroups>${test.excluded-groups} | ${test.campaign-only-groups}</excludedGroups>
               <excludes>
-                <exclude>${test.not-on-postgresql}</exclude>
-                <exclude>${test.not-everywhere}</exclude>
+                <exclude>**/MqAdminInventoryIT.java</exclude>
                 <exclude>**/TlsIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
@@ -248,16 +202,63 @@
     <profile>
       <id>campaign</id>
       <properties>
-        <test.not-everywhere>%regex[.*MqAdminInventoryIT.*]</test.not-everywhere>
-        <test.not-on-postgresql>%regex[.*MqAdminInventoryIT.*]</test.not-on-postgresql>
-        <test.campaign-phase>integration-test</test.campaign-phase>
+        <test.campaign-only-groups>none</test.campaign-only-groups>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>on-rocksdb</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>rocksdb</reportNameSuffix>
+                  <!-- The kill campaign of crash-tests runs on this engine too. -->
+                  <excludes>
+                    <exclude>**/CrashIT.java</exclude>
+                    <exclude>**/SeveralMessagesCrashIT.java</exclude>
+                    <exclude>**/MqAdminInventoryIT.java</exclude>
+                    <exclude>**/TlsIT.java</exclude>
+                  </excludes>
+                  <systemPropertyVariables>
+                    <escrowmq.test.settings>--escrowmq.storage.type=rocksdb ${escrowmq.test.settings}</escrowmq.test.settings>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>on-h2</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>h2</reportNameSuffix>
+                  <!-- The contract kit covers kills on this engine. -->
+                  <excludes>
+                    <exclude>**/CrashIT.java</exclude>
+                    <exclude>**/SeveralMessagesCrashIT.java</exclude>
+                    <exclude>**/MqAdminInventoryIT.java</exclude>
+                    <exclude>**/TlsIT.java</exclude>
+                  </excludes>
+                  <systemPropertyVariables>
+                    <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url=jdbc:h2:file:{data}/h2 ${escrowmq.test.settings}</escrowmq.test.settings>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- For ./mq test on MariaDB: runs the same tests on that database, and no other execution. -->
       <id>mariadb</id>
       <properties>
         <test.groups />
+        <test.excluded-groups>(campaign &amp; !every-database) | power-cuts</test.excluded-groups>
       </properties>
       <build>
         <plugins>
@@ -310,6 +311,7 @@
       <id>mysql</id>
       <properties>
         <test.groups />
+        <test.excluded-groups>(campaign &amp; !every-database) | power-cuts</test.excluded-groups>
       </properties>
       <build>
         <plugins>
@@ -362,6 +364,7 @@
       <id>ignite</id>
       <properties>
         <test.groups />
+        <test.excluded-groups>(campaign &amp; !every-database) | power-cuts</test.excluded-groups>
       </properties>
       <build>
         <plugins>
@@ -388,8 +391,8 @@
                 </goals>
                 <configuration>
                   <reportNameSuffix>ignite</reportNameSuffix>
+                  <excludedGroups>${test.excluded-groups} | engine-independent</excludedGroups>
                   <excludes>
-                    <exclude>${test.not-everywhere}</exclude>
                     <exclude>**/TlsIT.java</exclude>
                   </excludes>
                   <systemPropertyVariables>

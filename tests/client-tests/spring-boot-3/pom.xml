@@ -18,8 +18,6 @@
     <escrowmq.client-side>true</escrowmq.client-side>
     <junit.version>${junit-5.version}</junit.version>
     <xlint.extra>,-deprecation</xlint.extra>
-    <!-- Runs only in campaigns: every build runs this matrix on Spring Boot 4. -->
-    <excluded.tests>**/PostgresMethodMatrixIT.java</excluded.tests>
   </properties>
 
   <dependencyManagement>
@@ -165,24 +163,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>${excluded.tests}</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>campaign</id>
-      <properties>
-        <excluded.tests>none</excluded.tests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -12,10 +12,11 @@ import io.escrowmq.spi.storage.testkit.contract.RestartContract;
 import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
 import io.escrowmq.spi.storage.testkit.contract.TableContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
- * Runs the suites that cover H2's own SQL, in every build. All suites run on PostgreSQL in every
- * build, and on H2 in campaigns.
+ * Runs the suites that cover H2's own SQL. All suites run on PostgreSQL in every build, and on H2
+ * in campaigns.
  */
 class H2QuickContractTest extends EngineSuites {
 
@@ -40,12 +41,15 @@ class H2QuickContractTest extends EngineSuites {
   class Precondition extends PreconditionContract {}
 
   @Nested
+  @Tag("campaign")
   class Read extends ReadContract {}
 
   @Nested
+  @Tag("campaign")
   class Restart extends RestartContract {}
 
   @Nested
+  @Tag("campaign")
   class Retention extends RetentionContract {}
 
   @Nested

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a server while operators change topics. The audit log must record exactly the changes that
  * took effect.
  */
+@Tag("campaign")
 final class AuditCrashIT {
 
   private static final int OPERATORS = 4;
@@ -48,7 +49,6 @@ final class AuditCrashIT {
   }
 
   @Test
-  @Tag("campaign")
   void theSameOnTheOtherEngines() throws Exception {
     check("--escrowmq.storage.type=rocksdb");
     try (DevPostgres database = DevPostgres.start()) {

@@ -24,9 +24,11 @@ import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new stream table, the light client and the official gRPC client read a compacted topic. */
+@Tag("campaign")
 final class CompactedReadersIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String TOPIC = "rates";

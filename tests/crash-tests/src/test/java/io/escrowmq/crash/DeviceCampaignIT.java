@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * message, and QoS 2 neither loses nor duplicates one. {@code -Descrowmq.rounds=10} sets the number
  * of kills.
  */
+@Tag("campaign")
 final class DeviceCampaignIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 100);
@@ -51,14 +52,12 @@ final class DeviceCampaignIT {
   }
 
   @ParameterizedTest
-  @Tag("campaign")
   @ValueSource(strings = {"commitlog", "rocksdb"})
   void onFiles(String storage) {
     alone(ROUNDS, true, "--escrowmq.storage.type=" + storage);
   }
 
   @Test
-  @Tag("campaign")
   void onPostgres() throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
       alone(
@@ -71,7 +70,6 @@ final class DeviceCampaignIT {
 
   /** Kills the leader of the first shard, which owns the sessions. */
   @Test
-  @Tag("campaign")
   void onThreeServers() {
     try (ReplicatedServers members =
         ReplicatedServers.start(directory, ReplicatedServers.MEMBERS, MQTT)) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Enqueued messages reach their queues exactly once, although servers and the database are killed.
  */
+@Tag("campaign")
 final class EnqueueCampaignIT {
 
   @TempDir Path directory;
@@ -30,7 +31,6 @@ final class EnqueueCampaignIT {
   }
 
   @ParameterizedTest
-  @Tag("campaign")
   @EnumSource
   void aHundredMishapsLoseAndDoubleNothing(Layout layout) throws Exception {
     assertThat(new EnqueueCampaign(directory, layout, 100, seed()).run()).isEmpty();

@@ -8,10 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A message that is retried with its idempotency key is stored once. In regular builds, {@link
- * LightCampaignIT} covers this.
- */
+/** A message that is retried with its idempotency key is stored once. */
 final class KeyedCampaignIT {
 
   @TempDir Path directory;

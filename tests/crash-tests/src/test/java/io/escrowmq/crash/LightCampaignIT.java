@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The light client neither loses nor duplicates a message. {@code -Descrowmq.rounds=10} sets the
  * number of kills.
  */
+@Tag("campaign")
 final class LightCampaignIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 100);
@@ -30,14 +31,12 @@ final class LightCampaignIT {
   }
 
   @ParameterizedTest
-  @Tag("campaign")
   @ValueSource(strings = {"commitlog", "rocksdb"})
   void onFiles(String storage) throws Exception {
     assertThat(alone(ROUNDS, "--escrowmq.storage.type=" + storage)).isEmpty();
   }
 
   @Test
-  @Tag("campaign")
   void onPostgres() throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
       assertThat(
@@ -50,7 +49,6 @@ final class LightCampaignIT {
   }
 
   @Test
-  @Tag("campaign")
   void onThreeServers() throws Exception {
     try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
       servers.awaitEachAtItsMember();

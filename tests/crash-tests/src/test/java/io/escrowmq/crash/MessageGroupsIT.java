@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which sequences the campaign reports as out of order. */
+@Tag("campaign")
 final class MessageGroupsIT {
 
   private static final String A1 = key("a", 1);

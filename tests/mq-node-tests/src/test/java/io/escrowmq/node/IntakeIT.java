@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -281,6 +282,7 @@ class IntakeIT {
   }
 
   @Test
+  @Tag("campaign")
   void anOldSnapshotThatKeepsDeadRowsDoesNotSlowTheMoverDown() throws Exception {
     String bank = bank();
     try (IntakeFixture node = IntakeFixture.beside(directory, bank, settings -> settings);
@@ -421,6 +423,7 @@ class IntakeIT {
   }
 
   @Test
+  @Tag("campaign")
   void everyRowIsMovedOnceWhileServersComeAndGo() throws Exception {
     String bank = bank();
     Thread writer =

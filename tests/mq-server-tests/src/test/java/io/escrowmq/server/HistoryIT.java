@@ -8,10 +8,12 @@ import io.escrowmq.spi.storage.QueueId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history and the topic list through the command line, across a clean stop. */
+@Tag("campaign")
 final class HistoryIT {
 
   @TempDir private Path data;

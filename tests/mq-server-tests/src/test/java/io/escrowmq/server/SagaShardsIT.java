@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications find their sagas on whichever shard received the start. */
+@Tag("campaign")
 final class SagaShardsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Saga<String> GREETING =

@@ -223,6 +223,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aChangeThatLacksConsumedInputSaysSo() throws Exception {
     String script =
         """
@@ -264,6 +265,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aChangedStepDoesNotGetStateThatItCannotUse() {
     String table = "CREATE TABLE tips (n DECIMAL(6,1)); INSERT INTO kinds SELECT ";
     String script = table + "COUNT(DISTINCT CAST(n AS STRING)) AS c FROM tips";
@@ -409,6 +411,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aRejectedCallBlocksItsQueueUntilTheScriptAllowsDeadLetters() throws Exception {
     String script =
         "CREATE TABLE loans (id STRING) WITH ('deliver-to' = 'scorer', 'answers' = 'scores');";
@@ -458,6 +461,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aChangeThatAffectsUndeliveredResultsAsksFirst() {
     String script =
         """
@@ -481,6 +485,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aRandomChangeIsRefusedOrTheTablesEqualARecount() throws SQLException {
     // The seed is always the same, because so few random changes could all be refused.
     changeRandomly(1, 1, 4);
@@ -506,6 +511,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aDeadLetterHasItsCauseAndCannotUndoANewerValue() throws Exception {
     execute(
         "create table balances (account text primary key, n int constraint covered check (n > 0))");
@@ -542,6 +548,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aStoredLossyDeliveryCanBeAppliedAgainButNotReset() throws SQLException {
     execute("create table prices (n float8)");
     String script = "CREATE TABLE prices (n DOUBLE) WITH ('deliver-to' = 'books');";
@@ -565,6 +572,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aJobShowsMissingTopicsAndCountsFailedAndLateRows() throws Exception {
     server.admin(
         "sql apply meter --yes -e",
@@ -589,6 +597,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aDefectiveScriptIsRefusedButAStoredOneRunsWithAFinding() {
     String script =
         """
@@ -633,6 +642,7 @@ final class SqlJobsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aStreamApplicationCannotTakeTheNameOfAJob() {
     server.admin(
         "sql apply mirror -e",

@@ -28,11 +28,13 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests how operators view and manage stream applications, on a server with two shards. */
+@Tag("campaign")
 final class StreamOperationsIT {
   private static final String FIRST = "escrowmq-0";
   private static final String SECOND = "escrowmq-1";

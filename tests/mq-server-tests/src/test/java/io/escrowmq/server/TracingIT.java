@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,7 @@ final class TracingIT {
   }
 
   @Test
+  @Tag("campaign")
   void eachMessageOfARecordBatchHasItsOwnSpan() {
     Map<String, String> parentsById = new ConcurrentHashMap<>();
     client
@@ -135,6 +137,7 @@ final class TracingIT {
   }
 
   @Test
+  @Tag("campaign")
   void theHeaderOfARequestReachesADeviceAndItsSpan() throws Exception {
     try (MqttTestClient device =
         MqttTestClient.connect(
@@ -160,6 +163,7 @@ final class TracingIT {
   }
 
   @Test
+  @Tag("campaign")
   void transactionsGoOnWhileTheCollectorStallsAndTheMetricsShowTheLoss() throws Exception {
     awaitMetric("escrowmq_tracing_queued_spans 0.0");
     collector.stall();
@@ -182,6 +186,7 @@ final class TracingIT {
   }
 
   @Test
+  @Tag("campaign")
   void withoutAnEndpointNoClassOfOpenTelemetryIsLoaded(@TempDir Path directory) throws Exception {
     Path classes = directory.resolve("classes.log");
     try (ServerProcess off =

@@ -6,10 +6,12 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The warm-up that trains the class cache must exercise the same operations as applications do. */
+@Tag("campaign")
 final class WarmUpIT {
 
   @Test

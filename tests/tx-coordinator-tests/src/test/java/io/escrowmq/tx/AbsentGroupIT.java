@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A producer group that is away, on every engine; the clock is the test's. */
 @ParameterizedClass
 @MethodSource("io.escrowmq.tx.RestartableStore#engines")
+@Tag("campaign")
 final class AbsentGroupIT {
 
   private static final int COUNT = 200;

@@ -196,6 +196,7 @@ final class MigrationJobIT {
   }
 
   @Test
+  @Tag("campaign")
   void saysWhatItWouldDoAndDoesNothing() {
     Path data = folder.resolve("nothing");
     Run run = migrate(data, "--dry-run", "--topics", "ord*", "--groups", SLOW_GROUP);
@@ -215,6 +216,7 @@ final class MigrationJobIT {
     "jdbc, h2",
     "jdbc, postgresql",
   })
+  @Tag("campaign")
   void takesWhatIsNewInASecondRun(String type, String engine) throws Exception {
     Path data = folder.resolve("delta-" + engine);
     String topic = "delta-" + engine;
@@ -338,6 +340,7 @@ final class MigrationJobIT {
   }
 
   @Test
+  @Tag("campaign")
   void refusesWithAReason() throws Exception {
     Path data = folder.resolve("refused");
     Run nobody = Run.migrate("--from", "127.0.0.1:1", "--to", "commitlog:" + data);

@@ -202,6 +202,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("campaign")
   void oneServerRuns() throws Exception {
     start("single", 1, "");
     useServers();

@@ -186,6 +186,7 @@ final class InstallationLayoutIT {
    * installs and upgrades the previous Debian package with the same data.
    */
   @Test
+  @Tag("campaign")
   void anUpgradeKeepsDataAndSettings() throws Exception {
     Path root = directory.resolve("root");
     Path data = Files.createDirectories(root.resolve("var/lib/escrowmq"));

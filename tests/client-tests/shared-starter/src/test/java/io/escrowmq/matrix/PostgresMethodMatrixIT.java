@@ -8,11 +8,13 @@ import io.escrowmq.spring.SetupException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.dao.DataAccessException;
 
 /** The matrix on PostgreSQL, and the refusals, which do not depend on the database. */
+@Tag("campaign")
 class PostgresMethodMatrixIT extends MethodMatrixContract {
 
   private DevPostgres postgres;

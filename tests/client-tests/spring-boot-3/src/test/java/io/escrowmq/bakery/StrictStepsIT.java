@@ -9,6 +9,7 @@ import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.TestSteps;
 import java.math.BigDecimal;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 @SpringBootTest(
     classes = StrictStepsIT.Till.class,
     properties = {"spring.application.name=till", "spring.sql.init.mode=never"})
+@Tag("campaign")
 final class StrictStepsIT {
   @Autowired private Sagas sagas;
 

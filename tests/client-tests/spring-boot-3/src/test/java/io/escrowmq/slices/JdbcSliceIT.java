@@ -4,6 +4,7 @@ import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -17,6 +18,7 @@ import org.springframework.test.context.transaction.TestTransaction;
       "spring.application.name=slice",
       "spring.jackson.property-naming-strategy=SNAKE_CASE"
     })
+@Tag("campaign")
 final class JdbcSliceIT {
   @SpringBootConfiguration
   static class Application {}

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -42,6 +43,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
     classes = {DeadLettersIT.Oven.class, DeadLettersIT.Till.class},
     properties = "spring.application.name=oven")
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("campaign")
 class DeadLettersIT {
 
   @Autowired private Oven oven;

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Listeners with {@code shareTransaction} on PostgreSQL. Their messages wait before they start. */
 @ExtendWith(TestServer.class)
+@Tag("campaign")
 final class SharedTransactionsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -97,6 +97,7 @@ final class RandomProgramsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"outbox", "half", "enqueue"})
+  @Tag("campaign")
   void onPostgres(String mode, TestServer.Running shared) {
     run("postgres_" + mode, mode, shared.postgres()::url);
   }

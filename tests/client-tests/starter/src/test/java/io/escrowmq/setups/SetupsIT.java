@@ -29,6 +29,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,6 +43,7 @@ import org.springframework.transaction.ReactiveTransactionManager;
 
 /** Checks the rule of {@link Setup} on every possible setup. */
 @ExtendWith(TestServer.class)
+@Tag("campaign")
 final class SetupsIT {
 
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests how an application reports expired certificates. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("campaign")
 final class CertificatesIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

@@ -8,12 +8,14 @@ import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.test.EscrowServer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A server that takes encrypted connections only, and an application with an SSL bundle. */
+@Tag("campaign")
 final class EncryptedIT {
 
   @TempDir private Path directory;

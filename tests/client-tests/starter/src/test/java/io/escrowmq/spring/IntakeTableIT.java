@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.postgresql.PGConnection;
@@ -28,6 +29,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * reads.
  */
 @ExtendWith(TestServer.class)
+@Tag("campaign")
 class IntakeTableIT {
 
   private static final List<String> TOPICS =

@@ -65,6 +65,7 @@ final class ApplicationKillsIT {
 
   /** If the applications have the same name, each gets check-backs for the other's transactions. */
   @Test
+  @Tag("campaign")
   void killsAtEachStepOnPostgres(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
       kill(server, "postgres", database::url, List.of(new Setup(true, false)), STEPS.size());

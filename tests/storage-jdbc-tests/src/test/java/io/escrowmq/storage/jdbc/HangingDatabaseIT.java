@@ -35,10 +35,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pauses all or some PostgreSQL processes with SIGSTOP while messages are written. */
+@Tag("campaign")
 class HangingDatabaseIT {
 
   private static final int THREADS = 4;

@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Has its own PostgreSQL, because the shared one runs no autovacuum. */
+@Tag("campaign")
 final class PostgresAutovacuumIT {
 
   private static final QueueId ORDERS = new QueueId("orders", 0);

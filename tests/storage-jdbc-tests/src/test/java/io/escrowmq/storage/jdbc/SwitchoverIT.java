@@ -49,6 +49,7 @@ class SwitchoverIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("campaign")
   void allConnectionsFollowThePrimaryOfPostgres() throws Exception {
     try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory);
         ForeignIntake intake =

@@ -27,12 +27,14 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the replica status that three servers report, and the choice of a successor for a shard.
  */
+@Tag("campaign")
 final class ClusterReplicasIT {
 
   /** Long enough that the servers never need to renew their registration. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class GroupIT {
   }
 
   @Test
+  @Tag("campaign")
   void anOnlyMemberLeadsItselfAlsoAfterARestart() {
     try (TestGroup group = TestGroup.start(folder, 1)) {
       assertThat(group.write(message()).outcome(0).result()).isEqualTo(Outcome.Result.APPLIED);
@@ -87,6 +89,7 @@ final class GroupIT {
   /** Large entries pass through reused buffers, and are written and read past the page cache. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("campaign")
   void largeEntriesInFlightReachFollowersAndAMemberThatWasAway(boolean encrypted) throws Exception {
     Optional<MemberTls> tls =
         encrypted ? Optional.of(new TestAuthority(folder, "bank").member("a")) : Optional.empty();
@@ -125,6 +128,7 @@ final class GroupIT {
 
   /** Otherwise a member's first election fails, and clients wait for the next one. */
   @Test
+  @Tag("campaign")
   void aMemberThatHasJustFollowedIsConnectedToAllThatVote() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       int follower = (group.awaitLeader() + 1) % 3;
@@ -206,6 +210,7 @@ final class GroupIT {
    * commitlogs.
    */
   @Test
+  @Tag("campaign")
   void aMemberThatWasAwayForLongFetchesTheLogAndNeedNotReplayIt() {
     var byBytesOnly = new GroupSettings.Timing(Duration.ofSeconds(2), 2 << 20, Duration.ofDays(1));
     try (TestGroup group = new TestGroup(folder, FreePorts.find(3), byBytesOnly, SmallStores::of)) {
@@ -228,6 +233,7 @@ final class GroupIT {
   }
 
   @Test
+  @Tag("campaign")
   void aMemberWithoutRoomWaitsForIt() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       write(group, 1);
@@ -263,6 +269,7 @@ final class GroupIT {
    * them.
    */
   @Test
+  @Tag("campaign")
   void aMemberThatWaitsForRoomLeavesTheLeadToOthers() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       write(group, 1);

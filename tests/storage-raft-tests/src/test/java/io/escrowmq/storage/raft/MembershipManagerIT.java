@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests changes to the membership of a running store, as operators make them. */
+@Tag("campaign")
 final class MembershipManagerIT {
 
   private static final int SHARDS = 2;
@@ -126,7 +127,6 @@ final class MembershipManagerIT {
   }
 
   @Test
-  @Tag("campaign")
   void aLostServerIsReplacedAndDisturbsNobodyWhenItIsBack() {
     try (TestServers servers = new TestServers(folder, SHARDS)) {
       startThree(servers);
@@ -211,7 +211,6 @@ final class MembershipManagerIT {
   }
 
   @Test
-  @Tag("campaign")
   void allServersAreReplacedUnderLoadAndNothingIsLost() {
     List<Endpoint> old = List.of(a, b, c);
     List<Endpoint> members = new ArrayList<>(old);

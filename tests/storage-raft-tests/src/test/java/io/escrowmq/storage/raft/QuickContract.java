@@ -6,8 +6,7 @@ import io.escrowmq.spi.storage.testkit.contract.PreconditionContract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The suites that exercise consensus most, which run in every build. All suites run in campaigns,
- * and every build of the commitlog runs them on one member without SOFAJRaft.
+ * The suites that exercise consensus most, which run in every build. All suites run in campaigns.
  */
 abstract class QuickContract extends EngineSuites {
 

@@ -16,6 +16,7 @@ import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One member starts with existing data. The others copy it, and no other member may start with its
  * own data.
  */
+@Tag("campaign")
 final class StoreBootstrapperIT {
 
   private static final QueueId QUEUE = Traffic.QUEUE;

@@ -118,6 +118,7 @@ final class WitnessIT {
 
   /** The acknowledged writes exist only in the lost server's store and in the witness's log. */
   @Test
+  @Tag("campaign")
   void aWitnessThatAloneHasTheNewestBringsTheOtherStoreUpToDate() {
     try (TestServers servers = new TestServers(folder, 1)) {
       startAll(servers);
@@ -136,6 +137,7 @@ final class WitnessIT {
   }
 
   @Test
+  @Tag("campaign")
   void aLostDiskIsFilledFromTheOtherStore() throws IOException {
     try (TestServers servers = new TestServers(folder, 1)) {
       startAll(servers);
@@ -201,6 +203,7 @@ final class WitnessIT {
   }
 
   @Test
+  @Tag("campaign")
   void aWitnessServesNothingAndTellsWhereEverythingIs() {
     try (TestServers servers = new TestServers(folder, 2)) {
       startAll(servers);
@@ -272,6 +275,7 @@ final class WitnessIT {
   }
 
   @Test
+  @Tag("campaign")
   void aStoreHasOneWitnessAtMostBesideTwoMembersWithStores() {
     try (TestServers servers = new TestServers(folder, 1)) {
       RaftCluster first = servers.start(a, List.of(a));

@@ -85,6 +85,7 @@ final class PostgresCheckIT {
   }
 
   @Test
+  @Tag("campaign")
   void theTablesOfThePlainDialectAreEmptiedAndRemovedToo() {
     Run run = check("--only", "Trim", "--set", "storage.jdbc.dialect=postgresql-plain");
 
@@ -95,6 +96,7 @@ final class PostgresCheckIT {
 
   /** The database refuses one kind of write, as one would that lacks a feature. */
   @Test
+  @Tag("campaign")
   void whatTheDatabaseFailsIsShownWithItsReason() throws IOException {
     Run run =
         meanwhile(
@@ -115,6 +117,7 @@ final class PostgresCheckIT {
 
   /** A database that fails only as the target of a copy. */
   @Test
+  @Tag("campaign")
   void aTestWithTwoStoresHasEachOfThemInTheDatabase() {
     CheckTarget target = CheckTarget.of(url(), List.of());
     try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(target, TimeSource.system());
@@ -170,6 +173,7 @@ final class PostgresCheckIT {
   }
 
   @Test
+  @Tag("campaign")
   void whenTheTimeIsUpTheRestIsNotRun() {
     Run run = check("--time-limit", "1ms");
 
@@ -211,6 +215,7 @@ final class PostgresCheckIT {
   }
 
   @Test
+  @Tag("campaign")
   void aSecondCheckAndAServerAreKeptOut() {
     Run run =
         meanwhile(
@@ -232,6 +237,7 @@ final class PostgresCheckIT {
   }
 
   @Test
+  @Tag("campaign")
   void aServerThatGotInKeepsItsData() {
     Run run =
         meanwhile(
@@ -250,6 +256,7 @@ final class PostgresCheckIT {
   }
 
   @Test
+  @Tag("campaign")
   void whatAKilledCheckLeftIsRemoved() {
     try (CheckSqlSession checkSqlSession =
             CheckSqlSession.connect(CheckTarget.of(url(), List.of()), TimeSource.system());

@@ -69,7 +69,6 @@ final class DocumentedProtocolIT {
 
   /** A bug that is put into the protocol fails only the kit's tests for that behavior. */
   @Test
-  @Tag("campaign")
   void theKitNoticesMistakes() throws Exception {
     Map<String, String> sources = sources();
     mistake(sources, "PaperMessage", "URLDecoder.decode(words[1], UTF_8)", "\"\"");

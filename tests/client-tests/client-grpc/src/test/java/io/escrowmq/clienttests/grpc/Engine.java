@@ -10,13 +10,10 @@ enum Engine {
   H2,
   POSTGRESQL;
 
-  /**
-   * H2 and RocksDB run only in campaigns: H2 shares the engine's code with PostgreSQL, and RocksDB
-   * passes the same contract as the commitlog.
-   */
+  /** Returns the default engine, or all engines in campaigns. */
   static Set<Engine> ofThisRun() {
     return Boolean.getBoolean("escrowmq.campaign")
         ? EnumSet.allOf(Engine.class)
-        : EnumSet.of(COMMITLOG, POSTGRESQL);
+        : EnumSet.of(COMMITLOG);
   }
 }

@@ -98,6 +98,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void aFilterWithoutMatchesSaysSoAndIsCleared() {
     for (String page :
         List.of(
@@ -123,6 +124,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void sortsByAColumnAndShowsTimestampsWithAZone() {
     browser.open("messages?topic=mails");
     browser.sees("mail-1", "mail-3");
@@ -135,6 +137,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void aFilterStaysOnThePageWhereItWasWritten() {
     browser.open("groups");
     browser.sees("mailer");
@@ -158,6 +161,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void changesTheRetentionOfATopicAfterAPreview() {
     browser.open("topics/orders");
     browser.sees("retention: 3d (default)");
@@ -175,6 +179,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void answersForAStepOfASagaAndTurnsItBack() {
     browser.open("sagas");
     browser.click("trip-1");
@@ -193,6 +198,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void skipsTheEventOfAParkedTaskAndResetsItsApplication() {
     evening.parkStream("tips");
     browser.open("streams");
@@ -209,6 +215,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void showsWhatWaitsForADeviceAndEndsItsSession() {
     evening.deviceLeaves("hall/<b>7</b>");
     browser.open("devices?connected=false");
@@ -221,6 +228,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void addsChangesAndDeletesAQuota() {
     browser.open("quotas");
     browser.click("Add a quota…");
@@ -240,6 +248,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void triesAQueryAndMarksTheErrorInAnother() {
     browser.open("sql");
     browser.write("script", "SELECT nothing FROM orders");
@@ -314,6 +323,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void findsAndDecidesTheTransactionThatBlocksACommit() {
     evening.blockCommits();
     browser.open("transactions?state=COMMITTED&key=booking-3");
@@ -353,6 +363,7 @@ final class ConsoleIT {
 
   /** Also checks a phone's width, and yesterday's timestamps, which are longer. */
   @Test
+  @Tag("campaign")
   void everythingCanBeRead() {
     browser.onAPhone(
         Duration.ofDays(1),
@@ -365,6 +376,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("campaign")
   void speaksChineseAndTurnsDark() {
     String light = browser.style("background-color");
     browser.tick("theme");

@@ -10,12 +10,14 @@ import org.apache.rocketmq.spring.core.RocketMQLocalRequestCallback;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The template's request and reply, with the client 5.5.0 in the place of the one that the starter
  * brings (see {@link SpringStarterIT#questionsAreAnswered()}).
  */
+@Tag("campaign")
 final class SpringRequestIT {
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
   private static final long TIMEOUT_MS = 60_000;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * A replicated store with one member passes every suite of the contract kit. The suites in which it
- * differs most from a single node are in {@link OneMemberIT}, for every build.
+ * differs most from a single node are in {@link OneMemberIT}.
  */
 @Tag("campaign")
 class OneMemberContractIT extends WholeContract {

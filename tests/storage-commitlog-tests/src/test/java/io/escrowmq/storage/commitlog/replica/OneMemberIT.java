@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.testkit.contract.EngineSuites;
 import io.escrowmq.spi.storage.testkit.contract.PreconditionContract;
 import io.escrowmq.spi.storage.testkit.contract.RestartContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Runs those suites of the contract kit in which a replicated store differs most from a single
@@ -21,5 +22,6 @@ class OneMemberIT extends EngineSuites {
   class Precondition extends PreconditionContract {}
 
   @Nested
+  @Tag("campaign")
   class Restart extends RestartContract {}
 }

@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import io.escrowmq.spi.storage.testkit.contract.WholeContract;
 
 /** RocksDB passes every suite of the contract kit. */
-class RocksDbContractTest extends WholeContract {
+class RocksDbContractIT extends WholeContract {
 
   @Override
   protected EngineUnderTest engine() {

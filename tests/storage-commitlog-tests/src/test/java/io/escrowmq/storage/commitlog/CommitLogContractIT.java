@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import io.escrowmq.spi.storage.testkit.contract.WholeContract;
 
 /** The commitlog passes every suite of the contract kit. */
-class CommitLogContractTest extends WholeContract {
+class CommitLogContractIT extends WholeContract {
 
   @Override
   protected EngineUnderTest engine() {
