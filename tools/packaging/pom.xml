@@ -130,6 +130,20 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- The tutorial's services use the starter, so it must be packaged first. -->
+          <groupId>io.escrowmq</groupId>
+          <artifactId>escrowmq-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <!-- A test packs this plug-in, so it must be packaged first. -->
           <groupId>io.escrowmq</groupId>
           <artifactId>storage-ignite</artifactId>
@@ -170,6 +184,21 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <!-- The tutorial's commands run this Maven, with this build's downloads. -->
+                <maven.home>${maven.home}</maven.home>
+                <localRepository>${settings.localRepository}</localRepository>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -7,7 +7,6 @@ import io.escrowmq.dev.postgres.DevPostgres;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -241,7 +240,7 @@ final class HelmChartIT {
   /** Starts the pods. They share this machine, so each is rendered with ports of its own. */
   private void start(String mode, int count, String values) throws Exception {
     writeSecrets();
-    int first = freePorts(count * PORTS_PER_POD);
+    int first = FreePorts.consecutive(14_000, count * PORTS_PER_POD);
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
     for (int pod = 0; pod < count; pod++) {
       hosts.append("127.0.0.1 escrowmq-" + pod + "." + DOMAIN + "\n");
@@ -343,19 +342,6 @@ final class HelmChartIT {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  /** Returns the first of some free ports in a row, below the range of ephemeral ports. */
-  private static int freePorts(int count) {
-    int first = 14_000;
-    for (int port = first; port < first + count; port++) {
-      try {
-        new ServerSocket(port).close();
-      } catch (IOException taken) {
-        first = port + 1;
-      }
-    }
-    return first;
   }
 
   private void writeSecrets() throws Exception {
