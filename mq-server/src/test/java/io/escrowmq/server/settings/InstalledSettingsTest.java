@@ -78,6 +78,14 @@ final class InstalledSettingsTest {
         .isEqualTo(read("").withPluginOptions(Map.of(), Map.of()));
   }
 
+  @Test
+  void theSettingsOfTheProductionGuideAreAccepted() throws IOException {
+    String page = Files.readString(Path.of("..", "docs", "operating", "production.md"));
+    String file = page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
+
+    assertThat(read(file).cluster().shards()).isEqualTo(3);
+  }
+
   private EscrowSettings read(String text) throws IOException {
     Path file = Files.writeString(directory.resolve("escrowmq.yaml"), text);
     StandardEnvironment environment = new StandardEnvironment();
