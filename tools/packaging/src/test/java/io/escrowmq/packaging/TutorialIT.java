@@ -89,7 +89,8 @@ final class TutorialIT {
             "9876", Integer.toString(port + 1),
             "bin/mq server",
                 "bin/mq server --set server.port=0 --set remoting.port=0"
-                    + " --set remoting.name-server-port=" + (port + 1),
+                    + " --set remoting.name-server-port="
+                    + (port + 1),
             "~/.m2/repository", repository.toString(),
             "mvn -q", "mvn -q -Dmaven.repo.local=" + repository);
     assertThat(page).contains(replacements.keySet());
@@ -165,7 +166,8 @@ final class TutorialIT {
     String java = System.getProperty("java.home");
     variables.put("JAVA_HOME", java);
     variables.put(
-        "PATH", java + "/bin:" + System.getProperty("maven.home") + "/bin:" + variables.get("PATH"));
+        "PATH",
+        java + "/bin:" + System.getProperty("maven.home") + "/bin:" + variables.get("PATH"));
     variables.put("MQ_FAST_START", "no");
     variables.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
     Process shell = builder.start();
