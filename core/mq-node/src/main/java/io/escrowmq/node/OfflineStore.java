@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -31,6 +32,7 @@ public final class OfflineStore {
   private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
   private static final String RETENTION_INTERVAL = "retention-interval-ms";
+  private static final String WRITE_DEADLINE = "write-deadline-ms";
 
   private OfflineStore() {}
 
@@ -62,7 +64,7 @@ public final class OfflineStore {
       StorageContext context,
       BiFunction<ShardFiles, StorageSettings, Storage> openShard) {
     StorageProvider engine = engine(location);
-    StorageSettings settings = withoutRetention(engine, location.settings());
+    StorageSettings settings = offlineSettings(engine, location.settings());
     return translateErrors(
         location,
         () ->
@@ -115,7 +117,7 @@ public final class OfflineStore {
   public static List<Long> promote(
       StoreLocation location, StorageContext context, boolean preview) {
     StorageProvider engine = engine(location);
-    StorageSettings settings = withoutRetention(engine, location.settings());
+    StorageSettings settings = offlineSettings(engine, location.settings());
     List<Long> keptUntilMs =
         translateErrors(
             location, () -> engine.shardFiles().orElseThrow().promote(settings, context, preview));
@@ -152,7 +154,7 @@ public final class OfflineStore {
       }
       return;
     }
-    StorageSettings settings = withoutRetention(engine, location.settings());
+    StorageSettings settings = offlineSettings(engine, location.settings());
     for (int shard : shards(location)) {
       Optional<Mutation> mark;
       try (Storage store = read(location.withShard(shard), context)) {
@@ -188,12 +190,18 @@ public final class OfflineStore {
     }
   }
 
-  /** Returns the settings with retention disabled. */
-  private static StorageSettings withoutRetention(
-      StorageProvider engine, StorageSettings settings) {
+  /**
+   * Disables retention, and extends a default write deadline, which is too short for the thousands
+   * of messages that a copy queues.
+   */
+  static StorageSettings offlineSettings(StorageProvider engine, StorageSettings settings) {
     Map<String, String> options = new HashMap<>(settings.options());
-    if (engine.options().stream().anyMatch(option -> option.key().equals(RETENTION_INTERVAL))) {
+    List<String> declared = engine.options().stream().map(StorageOption::key).toList();
+    if (declared.contains(RETENTION_INTERVAL)) {
       options.put(RETENTION_INTERVAL, "0");
+    }
+    if (declared.contains(WRITE_DEADLINE)) {
+      options.putIfAbsent(WRITE_DEADLINE, "120000");
     }
     return settings.withDecisionRetention(UNLIMITED_RETENTION).withOptions(options);
   }
