@@ -24,7 +24,7 @@ import tools.jackson.core.JacksonException;
 
 /** Renders every error as problem+json (RFC 9457) with {@code code} and {@code hint}. */
 @RestControllerAdvice
-final class ApiExceptionHandler extends ResponseEntityExceptionHandler {
+public final class ApiExceptionHandler extends ResponseEntityExceptionHandler {
 
   private static final Logger log = LoggerFactory.getLogger(ApiExceptionHandler.class);
 
@@ -81,7 +81,7 @@ final class ApiExceptionHandler extends ResponseEntityExceptionHandler {
     return super.createResponseEntity(body, headers, status, request);
   }
 
-  static ProblemDetail problem(HttpProblemException e) {
+  public static ProblemDetail problem(HttpProblemException e) {
     return problem(HttpStatus.valueOf(e.statusCode()), e.code(), e.detail(), e.hint());
   }
 

@@ -26,7 +26,7 @@ public record BrokerResolver(
     NodeLifecycle lifecycle, HttpServletRequest request, RestCaller caller) {
 
   /** The request parameter with a broker's name. */
-  static final String BROKER = "broker";
+  public static final String BROKER = "broker";
 
   /** Returns the broker of the current request, restricted to the caller's permissions. */
   public BrokerServices current() {
@@ -51,7 +51,7 @@ public record BrokerResolver(
   /**
    * Returns the transaction and check-back handlers for the current request's broker and caller.
    */
-  TransactionHandlers transactions() {
+  public TransactionHandlers transactions() {
     InetSocketAddress address = new InetSocketAddress(caller.address(), request.getRemotePort());
     return new TransactionHandlers(current(), caller.identity(), caller.current().user(), address);
   }
@@ -89,7 +89,7 @@ public record BrokerResolver(
    * Whether the current request targets a single broker. False if the response combines the data of
    * several brokers.
    */
-  boolean targetsOneBroker() {
+  public boolean targetsOneBroker() {
     return !(lifecycle.require() instanceof ClusterServer) || request.getParameter(BROKER) != null;
   }
 

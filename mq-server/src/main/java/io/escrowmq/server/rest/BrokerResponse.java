@@ -15,7 +15,7 @@ public record BrokerResponse(int status, String type, String body) {
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
 
-  static BrokerResponse of(ApiException e) {
+  public static BrokerResponse of(ApiException e) {
     return new BrokerResponse(e.statusCode(), ApiException.TYPE, e.json());
   }
 
@@ -68,7 +68,7 @@ public record BrokerResponse(int status, String type, String body) {
    * Whether the broker is in the requested state: the request succeeded, a POST found that the
    * resource already exists (409), or a DELETE found that the resource does not exist (404).
    */
-  boolean isInRequestedState(String method) {
+  public boolean isInRequestedState(String method) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())
         || (method.equals("DELETE") && status == HttpStatus.NOT_FOUND.value());

@@ -19,7 +19,7 @@ public final class MessageLossGuard {
    * Parses the query parameter {@code expected}. Returns null if the text is not a number; the
    * controller of each broker then rejects the request.
    */
-  static @Nullable Long parse(String text) {
+  public static @Nullable Long parse(String text) {
     try {
       return Long.valueOf(text);
     } catch (NumberFormatException _) {
@@ -44,7 +44,7 @@ public final class MessageLossGuard {
   }
 
   /** Returns the error for a change of a topic's retention that lacks a confirmation. */
-  static ApiException unconfirmedRetention(String topic) {
+  public static ApiException unconfirmedRetention(String topic) {
     return ApiException.conflict(
         "CONFIRMATION_REQUIRED",
         "Nothing was changed: the request shortens the retention of %s or changes its compaction"

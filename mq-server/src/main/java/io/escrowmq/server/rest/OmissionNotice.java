@@ -20,13 +20,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param current a proxy for the current thread's request
  */
 @RestControllerAdvice
-record OmissionNotice(HttpServletRequest current, JsonMapper json)
+public record OmissionNotice(HttpServletRequest current, JsonMapper json)
     implements ResponseBodyAdvice<Object> {
 
   static final String MEMBER = "leftOut";
 
   /** The header that streamed responses carry instead of the JSON member {@code leftOut}. */
-  static final String HEADER = "EscrowMQ-Left-Out";
+  public static final String HEADER = "EscrowMQ-Left-Out";
 
   private static final String REASON = "io.escrowmq.left-out";
 

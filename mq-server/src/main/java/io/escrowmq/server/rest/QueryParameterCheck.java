@@ -33,7 +33,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * programs may send it.
  */
 @Component
-final class QueryParameterCheck implements HandlerInterceptor, WebMvcConfigurer {
+public final class QueryParameterCheck implements HandlerInterceptor, WebMvcConfigurer {
 
   private static final String HEADER = "EscrowMQ-Ignored-Parameters";
   private static final int MAX_HEADER_CHARS = 500;
@@ -66,7 +66,7 @@ final class QueryParameterCheck implements HandlerInterceptor, WebMvcConfigurer 
   }
 
   /** Returns the names that a route binds, and those that filters read for every route. */
-  static Set<String> knownNames(HandlerMethod route) {
+  public static Set<String> knownNames(HandlerMethod route) {
     Set<String> names = new TreeSet<>(Set.of(BrokerResolver.BROKER, "reason"));
     for (MethodParameter parameter : route.getMethodParameters()) {
       Class<?> type = parameter.getParameterType();
@@ -81,7 +81,7 @@ final class QueryParameterCheck implements HandlerInterceptor, WebMvcConfigurer 
     return names;
   }
 
-  static void reportIgnored(
+  public static void reportIgnored(
       HttpServletRequest request, HttpServletResponse response, Set<String> known) {
     String names =
         parameters(request).stream()

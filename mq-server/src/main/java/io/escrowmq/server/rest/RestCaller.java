@@ -92,7 +92,7 @@ public record RestCaller(HttpServletRequest request) {
   }
 
   /** Opens a streamed response, and announces in a header if the response may omit data. */
-  Writer openStreamedResponse(HttpServletResponse response, String type) throws IOException {
+  public Writer openStreamedResponse(HttpServletResponse response, String type) throws IOException {
     response.setContentType(type);
     response.setCharacterEncoding(StandardCharsets.UTF_8);
     if (isDeniedTopics()) {

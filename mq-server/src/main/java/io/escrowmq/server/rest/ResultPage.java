@@ -19,7 +19,7 @@ public record ResultPage<T>(List<T> entries, int total, @Nullable String nextCur
 
   private record Keyed<T>(String key, T entry) {}
 
-  static final int MAX_LIMIT = 500;
+  public static final int MAX_LIMIT = 500;
 
   /**
    * The parameters of a page.
@@ -78,7 +78,7 @@ public record ResultPage<T>(List<T> entries, int total, @Nullable String nextCur
   }
 
   /** Whether the name contains the search text, ignoring case. */
-  static boolean matches(String name, @Nullable String search) {
+  public static boolean matches(String name, @Nullable String search) {
     return search == null
         || search.isEmpty()
         || name.toLowerCase(Locale.ROOT).contains(lower(search));

@@ -45,7 +45,7 @@ public record ScatterGather(
    * Runs a merge function. If the function throws an HTTP problem, returns that problem as the
    * response.
    */
-  BrokerResponse run(MergeFunction function) {
+  public BrokerResponse run(MergeFunction function) {
     try {
       return function.merge(this);
     } catch (HttpProblemException e) {

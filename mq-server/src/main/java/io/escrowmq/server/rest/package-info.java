@@ -1,11 +1,12 @@
 /**
- * The REST API v1: topics, groups, messages and the state of the server, for operators and the
- * command line client.
+ * The code that all routes of the REST API v1 share: route annotations, the caller and broker of a
+ * request, errors, paging, and the merging of several brokers' responses.
  *
- * <p>Start at {@link io.escrowmq.server.rest.TopicController}. Every controller calls the broker's
- * services and translates the results. {@link io.escrowmq.server.rest.ApiExceptionHandler} turns
- * errors into problem+json with a stable {@code code} and a {@code hint}. The package {@code guard}
- * has the checks that a request passes first.
+ * <p>The controllers are in one subpackage for each subject; start with {@code topics}. Every
+ * controller calls the broker's services and translates the results. {@link
+ * io.escrowmq.server.rest.ApiExceptionHandler} turns errors into problem+json with a stable {@code
+ * code} and a {@code hint}. A request first passes the packages {@code guard} and {@code
+ * forwarding}.
  */
 @NullMarked
 package io.escrowmq.server.rest;

@@ -12,14 +12,14 @@ final class CsvFieldTest {
   @ParameterizedTest
   @ValueSource(strings = {"=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "＝1"})
   void whatWouldBeAFormulaIsMarkedAsText(String text) {
-    assertThat(TransactionExportController.quoted(text).replace("\"", "")).isEqualTo("'" + text);
+    assertThat(CsvFormat.quoted(text).replace("\"", "")).isEqualTo("'" + text);
   }
 
   @Test
   void othersStayAsTheyAre() {
-    assertThat(TransactionExportController.quoted("order-1=2")).isEqualTo("order-1=2");
-    assertThat(TransactionExportController.quoted("a,\"b\"")).isEqualTo("\"a,\"\"b\"\"\"");
-    assertThat(TransactionExportController.quoted(-1)).isEqualTo("-1");
-    assertThat(TransactionExportController.quoted(null)).isEmpty();
+    assertThat(CsvFormat.quoted("order-1=2")).isEqualTo("order-1=2");
+    assertThat(CsvFormat.quoted("a,\"b\"")).isEqualTo("\"a,\"\"b\"\"\"");
+    assertThat(CsvFormat.quoted(-1)).isEqualTo("-1");
+    assertThat(CsvFormat.quoted(null)).isEmpty();
   }
 }

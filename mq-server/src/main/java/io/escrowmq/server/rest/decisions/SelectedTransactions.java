@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest.decisions;
 
-import io.escrowmq.server.rest.TransactionFilter;
+import io.escrowmq.server.rest.transactions.TransactionFilter;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Proposal;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;

@@ -1,0 +1,348 @@
+package io.escrowmq.server.rest.groups;
+
+import io.escrowmq.server.overview.GroupLags.Cause;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.groups.GroupController.GroupDetails;
+import io.escrowmq.server.rest.groups.GroupController.GroupQuery;
+import io.escrowmq.server.rest.groups.GroupController.GroupView;
+import io.escrowmq.server.rest.groups.GroupController.Groups;
+import io.escrowmq.server.rest.groups.GroupController.QueueLag;
+import io.escrowmq.server.rest.groups.GroupWriteController.GroupLoss;
+import io.escrowmq.server.rest.groups.GroupWriteController.QueueMove;
+import io.escrowmq.server.rest.groups.GroupWriteController.Reset;
+import io.escrowmq.server.rest.groups.GroupWriteController.ResetResult;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+
+/**
+ * Answers the routes of consumer groups for all brokers together. A group exists only on the
+ * brokers that its consumers have contacted.
+ */
+final class GroupMerges {
+
+  private static final Map<String, String> CREATE = Map.of("create", "true");
+  private static final List<Cause> BY_URGENCY =
+      List.of(Cause.PAUSED, Cause.BLOCKED, Cause.FAILING, Cause.NO_MEMBER, Cause.SLOW, Cause.NONE);
+
+  private GroupMerges() {}
+
+  /**
+   * Chooses the page by the summed lags, and then fetches the ages and causes of only that page.
+   */
+  static final class ListMerge implements MergeFunction {
+
+    /** Keeps a request's URL within the limit of HTTP servers. */
+    private static final int MAX_NAMES = 25;
+
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Map<String, BrokerResponse> responses = request.sendToAll(Map.of("limit", ""));
+      return readFailure(responses)
+          .orElseGet(() -> BrokerResponse.merged(page(request, responses), responses.values()));
+    }
+
+    private static Groups page(ScatterGather request, Map<String, BrokerResponse> responses) {
+      Map<String, GroupView> all = sum(responses.values());
+      Function<String, @Nullable String> parameter = request.parameters();
+      String limit = parameter.apply("limit");
+      if (limit == null || limit.isEmpty()) {
+        return new Groups(List.copyOf(all.values()), null, null, missing(responses));
+      }
+      if (!limit.matches("[0-9]{1,9}")) {
+        throw ApiException.invalid(
+            "'limit' is not a positive number", "Use 1 to " + ResultPage.MAX_LIMIT + ".");
+      }
+      ResultPage<String> page =
+          new GroupQuery(
+                  null,
+                  parameter.apply("cursor"),
+                  null,
+                  parameter.apply("sort"),
+                  parameter.apply("order"),
+                  null)
+              .page(
+                  Integer.parseInt(limit),
+                  all.keySet(),
+                  name -> Objects.requireNonNull(all.get(name)).lag());
+      for (List<String> names :
+          page.entries().stream().gather(Gatherers.windowFixed(MAX_NAMES)).toList()) {
+        Map<String, String> details =
+            Map.of("names", String.join(",", names), "cursor", "", "sort", "name");
+        responses.replaceAll((broker, last) -> last.ok() ? request.send(broker, details) : last);
+        all.putAll(sum(responses.values()));
+      }
+      return new Groups(
+          page.entries().stream().map(all::get).toList(),
+          page.total(),
+          page.nextCursor(),
+          missing(responses));
+    }
+
+    private static Map<String, GroupView> sum(Collection<BrokerResponse> responses) {
+      return responses.stream()
+          .filter(BrokerResponse::ok)
+          .flatMap(it -> it.read(Groups.class).groups().stream())
+          .collect(Collectors.toMap(GroupView::name, it -> it, ListMerge::sum, TreeMap::new));
+    }
+
+    private static GroupView sum(GroupView a, GroupView b) {
+      return new GroupView(
+          a.name(),
+          union(a.members(), b.members()),
+          a.lag() + b.lag(),
+          combine(a.lagMs(), b.lagMs(), Math::max),
+          combine(a.waitingForRetry(), b.waitingForRetry(), Long::sum),
+          combine(a.cause(), b.cause(), GroupMerges::moreUrgent));
+    }
+
+    private static <T> @Nullable T combine(
+        @Nullable T a, @Nullable T b, BinaryOperator<T> operator) {
+      return a == null || b == null ? null : operator.apply(a, b);
+    }
+  }
+
+  /** Lists the queues of all brokers. */
+  static final class DetailsMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Map<String, BrokerResponse> responses = request.sendToAll(Map.of());
+      return readFailure(responses)
+          .orElseGet(() -> BrokerResponse.merged(sum(responses), responses.values()));
+    }
+
+    private static GroupDetails sum(Map<String, BrokerResponse> responses) {
+      List<GroupDetails> parts = new ArrayList<>();
+      List<QueueLag> queues = new ArrayList<>();
+      responses.forEach((broker, response) -> {
+        if (response.ok()) {
+          parts.add(response.read(GroupDetails.class));
+          parts.getLast().queues().forEach(queue -> queues.add(queue.on(broker)));
+        }
+      });
+      queues.sort(Comparator.comparing(QueueLag::topic));
+      // A client has one connection to each broker, and is listed with the first one.
+      List<ClientView.ConsumerView> consumers = new ArrayList<>();
+      Set<String> members = new TreeSet<>();
+      for (GroupDetails part : parts) {
+        part.consumers().stream()
+            .filter(it -> !members.contains(it.clientId()))
+            .forEach(consumers::add);
+        members.addAll(part.members());
+      }
+      return new GroupDetails(
+          parts.getFirst().name(),
+          List.copyOf(members),
+          parts.stream().mapToLong(GroupDetails::lag).sum(),
+          parts.stream().mapToLong(GroupDetails::lagMs).max().orElse(0),
+          parts.stream().mapToLong(GroupDetails::waitingForRetry).sum(),
+          parts.stream().map(GroupDetails::cause).reduce(Cause.NONE, GroupMerges::moreUrgent),
+          parts.stream().map(GroupDetails::sharedClientIds).reduce(List.of(), GroupMerges::union),
+          consumers,
+          queues,
+          parts.stream().anyMatch(GroupDetails::streamApplication),
+          parts.stream().anyMatch(GroupDetails::active),
+          parts.stream()
+              .map(GroupDetails::pausedAt)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null),
+          parts.getFirst().settings(),
+          missing(responses));
+    }
+  }
+
+  /** Applies an idempotent change on every broker, and creates the group where it is missing. */
+  static final class ChangeMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      return MergeFunction.ReplicatedChange.result(sendCreating(request), request.method());
+    }
+  }
+
+  /** Resets all queues of all brokers, after checking the sum of their previews. */
+  static final class ResetMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Reset reset = request.body(Reset.class);
+      if (reset.queue() != null) {
+        throw new ApiException(
+            HttpStatus.BAD_REQUEST,
+            "BROKER_NEEDED",
+            "Each broker has its own queue " + reset.queue(),
+            "Add broker=NAME, or --broker NAME, with one of "
+                + String.join(", ", request.brokers())
+                + ".");
+      }
+      Map<String, BrokerResponse> previews =
+          sendCreating(request.withBody(copy(reset, true, null)));
+      Optional<BrokerResponse> failure = failure(previews);
+      if (failure.isPresent() || Boolean.TRUE.equals(reset.preview())) {
+        return failure.orElseGet(
+            () -> BrokerResponse.merged(sum(previews, false), previews.values()));
+      }
+      MessageLossGuard.require(
+          reset.expected(),
+          sum(previews, false).skipped(),
+          "messages that the group has not received yet");
+      return apply(request, reset, previews);
+    }
+
+    private static BrokerResponse apply(
+        ScatterGather request, Reset reset, Map<String, BrokerResponse> previews) {
+      Map<String, BrokerResponse> results = new LinkedHashMap<>();
+      previews.forEach((broker, preview) -> {
+        if (preview.ok()) {
+          Long left =
+              reset.expected() == null
+                  ? null
+                  : (Long) (reset.expected() - sum(results, true).skipped());
+          results.put(broker, request.withBody(copy(reset, false, left)).send(broker, CREATE));
+        }
+      });
+      List<String> failed =
+          results.entrySet().stream()
+              .filter(it -> !it.getValue().ok())
+              .map(Map.Entry::getKey)
+              .toList();
+      return results.values().stream()
+          .filter(it -> !it.ok())
+          .findFirst()
+          .map(it ->
+              it.withDetail(
+                  "The offsets were reset on all brokers except "
+                      + String.join(", ", failed)
+                      + ": "
+                      + it.text("detail"),
+                  " Repeat the reset with broker=NAME for each of these brokers."))
+          .orElseGet(() -> BrokerResponse.merged(sum(results, true), results.values()));
+    }
+
+    private static Reset copy(Reset reset, boolean preview, @Nullable Long expected) {
+      return new Reset(
+          reset.topic(),
+          reset.to(),
+          reset.at(),
+          null,
+          reset.offset(),
+          preview,
+          expected,
+          reset.reason());
+    }
+
+    private static ResetResult sum(Map<String, BrokerResponse> responses, boolean applied) {
+      List<ResetResult> parts = new ArrayList<>();
+      List<QueueMove> queues = new ArrayList<>();
+      responses.forEach((broker, response) -> {
+        if (response.ok()) {
+          parts.add(response.read(ResetResult.class));
+          parts
+              .getLast()
+              .queues()
+              .forEach(it -> queues.add(new QueueMove(it.queue(), it.from(), it.to(), broker)));
+        }
+      });
+      return new ResetResult(
+          applied,
+          parts.stream().mapToLong(ResetResult::again).sum(),
+          parts.stream().mapToLong(ResetResult::skipped).sum(),
+          queues);
+    }
+  }
+
+  /** Deletes a group on all brokers, after checking the sum of their previews. */
+  static final class DeleteMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Map<String, BrokerResponse> previews = request.sendToAll(Map.of("preview", "true"));
+      Optional<BrokerResponse> failure = failure(previews);
+      if (failure.isPresent()) {
+        return failure.get();
+      }
+      GroupLoss loss =
+          previews.values().stream()
+              .filter(BrokerResponse::ok)
+              .map(it -> it.read(GroupLoss.class))
+              .reduce(DeleteMerge::sum)
+              .orElseThrow();
+      if (Boolean.parseBoolean(request.parameters().apply("preview"))) {
+        return BrokerResponse.merged(loss, previews.values());
+      }
+      String expected = request.parameters().apply("expected");
+      loss.requireAccepted(expected == null ? null : MessageLossGuard.parse(expected));
+      return new MergeFunction.ReplicatedChange().merge(request);
+    }
+
+    private static GroupLoss sum(GroupLoss a, GroupLoss b) {
+      return new GroupLoss(
+          a.messages() + b.messages(),
+          a.deadLetters() + b.deadLetters(),
+          a.waitingForRetry() + b.waitingForRetry(),
+          a.unread() + b.unread(),
+          union(a.members(), b.members()));
+    }
+  }
+
+  /** Sends to all brokers. If any broker has the group, the others are told to create it. */
+  private static Map<String, BrokerResponse> sendCreating(ScatterGather request) {
+    Map<String, BrokerResponse> responses = request.sendToAll(Map.of());
+    if (responses.values().stream().anyMatch(BrokerResponse::ok)) {
+      responses.replaceAll(
+          (broker, response) -> isNotFound(response) ? request.send(broker, CREATE) : response);
+    }
+    return responses;
+  }
+
+  /** Returns any error other than 404, or the 404 if all brokers have responded with it. */
+  private static Optional<BrokerResponse> failure(Map<String, BrokerResponse> responses) {
+    boolean unknown = responses.values().stream().allMatch(GroupMerges::isNotFound);
+    return responses.values().stream()
+        .filter(it -> unknown || !(it.ok() || isNotFound(it)))
+        .findFirst();
+  }
+
+  /** A read fails only if no broker has a result. */
+  private static Optional<BrokerResponse> readFailure(Map<String, BrokerResponse> responses) {
+    return failure(responses)
+        .filter(_ -> responses.values().stream().noneMatch(BrokerResponse::ok));
+  }
+
+  private static List<String> missing(Map<String, BrokerResponse> responses) {
+    return responses.entrySet().stream()
+        .filter(it -> !it.getValue().ok() && !isNotFound(it.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static boolean isNotFound(BrokerResponse response) {
+    return response.status() == HttpStatus.NOT_FOUND.value();
+  }
+
+  private static Cause moreUrgent(Cause a, Cause b) {
+    return BY_URGENCY.indexOf(a) <= BY_URGENCY.indexOf(b) ? a : b;
+  }
+
+  private static List<String> union(List<String> a, List<String> b) {
+    return Stream.concat(a.stream(), b.stream()).distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,334 @@
+package io.escrowmq.server.rest.groups;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.pop.QueueOrder;
+import io.escrowmq.server.files.DurationParser;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergedBy;
+import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.TimeParameters;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.RetryPolicy;
+import io.escrowmq.spi.protocol.groups.GroupAdmin;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongBiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Operators' changes to consumer groups. */
+@RestController
+@RequiresRole(Role.OPERATE)
+@RequestMapping("/api/v1/groups/{name}")
+record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
+
+  /**
+   * A request to reset a group's offsets in a topic.
+   *
+   * @param to {@code EARLIEST} to consume all retained messages, {@code LATEST} to skip them all,
+   *     {@code TIME} to consume those stored at {@code at} or later, {@code OFFSET} to continue at
+   *     {@code offset}
+   * @param queue the only queue to reset; all queues if absent. Required with {@code OFFSET}
+   * @param at a time such as {@code 2026-12-01T00:00:00Z}
+   * @param preview true to report the effect without changing anything
+   * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of
+   *     the preview
+   * @param reason the reason, which is kept in the audit log
+   */
+  record Reset(
+      @Nullable String topic,
+      @Nullable String to,
+      @Nullable String at,
+      @Nullable Integer queue,
+      @Nullable Long offset,
+      @Nullable Boolean preview,
+      @Nullable Long expected,
+      @Nullable String reason) {}
+
+  /**
+   * The effect of a reset.
+   *
+   * @param applied false for a preview
+   * @param again the number of consumed messages that the group receives again
+   * @param skipped the number of unread messages that the group will not receive
+   */
+  record ResetResult(boolean applied, long again, long skipped, List<QueueMove> queues) {}
+
+  /** The offset of the group's next message in a queue, before and after the reset. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record QueueMove(int queue, long from, long to, @Nullable String broker) {}
+
+  /**
+   * The options of a change.
+   *
+   * @param create true to create the group if it does not exist
+   */
+  record GroupCreation(@Nullable Boolean create) {}
+
+  /**
+   * Resets the group's offsets in a topic. Connected members are notified and continue from the new
+   * offsets.
+   */
+  @PostMapping("/offset-resets")
+  @MergedBy(GroupMerges.ResetMerge.class)
+  ResetResult reset(@PathVariable String name, GroupCreation options, @RequestBody Reset request) {
+    String topic = request.topic();
+    if (topic == null) {
+      throw invalid("'topic' is required");
+    }
+    ToLongBiFunction<QueueId, QueueBounds> target = target(request);
+    requireGroup(name, options);
+    int count = brokers.topic(topic).readQueues();
+    Integer only = request.queue();
+    if (only != null && (only < 0 || only >= count)) {
+      throw ApiException.invalid(
+          "Topic " + topic + " has no queue " + only, "Use a queue from 0 to " + (count - 1) + ".");
+    }
+    Map<QueueId, Long> offsets =
+        (only == null ? IntStream.range(0, count) : IntStream.of(only))
+            .mapToObj(number -> new QueueId(topic, number))
+            .collect(
+                Collectors.toMap(
+                    queue -> queue,
+                    queue -> target.applyAsLong(queue, brokers.current().offsets().bounds(queue))));
+    List<GroupAdmin.ResetEffect> effects = groups().admin().previewReset(name, offsets);
+    List<QueueMove> queues =
+        effects.stream()
+            .map(it -> new QueueMove(it.queue().queue(), it.from(), it.to(), null))
+            .toList();
+    long again = effects.stream().mapToLong(GroupAdmin.ResetEffect::again).sum();
+    long skipped = effects.stream().mapToLong(GroupAdmin.ResetEffect::skipped).sum();
+    boolean applied = !Boolean.TRUE.equals(request.preview());
+    if (applied) {
+      caller.recordReason(request.reason());
+      MessageLossGuard.require(
+          request.expected(), skipped, "messages that " + name + " has not received yet");
+      groups().admin().ensureExists(name);
+      groups().progress().move(name, offsets);
+      groups().progress().announce(name, topic, offsets);
+    }
+    return new ResetResult(applied, again, skipped, queues);
+  }
+
+  private ToLongBiFunction<QueueId, QueueBounds> target(Reset request) {
+    String to = request.to() == null ? "" : request.to().toUpperCase(Locale.ROOT);
+    if (to.equals("OFFSET") || request.offset() != null) {
+      return exactOffset(request);
+    }
+    return switch (to) {
+      case "EARLIEST" -> (_, bounds) -> bounds.min();
+      case "LATEST" -> (_, bounds) -> bounds.max();
+      case "TIME" -> {
+        if (request.at() == null || request.at().isBlank()) {
+          throw invalid("'at' is required when 'to' is TIME");
+        }
+        long atMs = TimeParameters.ms(time, "at", request.at(), 0);
+        yield (queue, _) -> brokers.current().offsets().offsetAt(queue, atMs, false);
+      }
+      default ->
+          throw invalid("'to' must be EARLIEST, LATEST, TIME or OFFSET, not " + request.to());
+    };
+  }
+
+  private static ToLongBiFunction<QueueId, QueueBounds> exactOffset(Reset request) {
+    Long offset = request.offset();
+    if (offset == null || request.queue() == null || !"OFFSET".equalsIgnoreCase(request.to())) {
+      throw ApiException.invalid(
+          "A reset to an offset needs 'queue', 'offset', and OFFSET as 'to'",
+          "For example {\"topic\":\"orders\",\"queue\":2,\"to\":\"OFFSET\",\"offset\":1500}.");
+    }
+    return (_, _) -> offset;
+  }
+
+  /**
+   * A change of a group's settings. Absent members keep their values.
+   *
+   * @param maxRetries the number of retries before a message becomes a dead letter, 0 to 10,000
+   * @param retryDelays durations such as {@code 10s}, of which the last repeats; empty for the
+   *     broker's defaults
+   * @param priorityFactor the percentage of pops that read a priority topic by priority
+   * @param reason the reason, which is kept in the audit log
+   */
+  record GroupUpdate(
+      @Nullable Integer maxRetries,
+      @Nullable List<String> retryDelays,
+      @Nullable Boolean ordered,
+      @Nullable Integer priorityFactor,
+      @Nullable String reason) {}
+
+  /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
+  @PutMapping
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @MergedBy(GroupMerges.ChangeMerge.class)
+  GroupSettingsView update(
+      @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
+    requireGroup(name, options);
+    groups().admin().ensureExists(name);
+    GroupConfig old = groups().find(name).orElseThrow(() -> NotFoundErrors.group(name));
+    Map<String, String> attributes = new HashMap<>(old.attributes());
+    if (request.priorityFactor() != null) {
+      attributes.put(QueueOrder.PRIORITY_FACTOR, request.priorityFactor().toString());
+    }
+    GroupConfig changed =
+        new GroupConfig(
+            name,
+            old.consumes(),
+            old.broadcasts(),
+            Objects.requireNonNullElse(request.ordered(), old.ordered()),
+            old.notifies(),
+            old.retryQueues(),
+            Objects.requireNonNullElse(request.maxRetries(), old.maxRetries()),
+            attributes,
+            old.others(),
+            request.retryDelays() == null ? old.retryPolicy() : retryPolicy(request.retryDelays()));
+    caller.recordReason(request.reason());
+    groups().createOrUpdate(changed);
+    return GroupSettingsView.of(changed);
+  }
+
+  private static RetryPolicy retryPolicy(List<String> delays) {
+    try {
+      return delays.isEmpty()
+          ? RetryPolicy.LEVELS
+          : RetryPolicy.Customized.startingWith(
+              delays.stream()
+                  .map(it -> DurationParser.parse(String.valueOf(it)).toMillis())
+                  .toList());
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw ApiException.invalid(
+          "The retry delays " + delays + " are invalid: " + e.getMessage(),
+          "Use durations with a unit, such as 10s, 5m or 2h.");
+    }
+  }
+
+  /**
+   * Whether a group is paused.
+   *
+   * @param reason the reason for a change, which is kept in the audit log
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record GroupPause(@Nullable Boolean paused, @Nullable String reason) {}
+
+  /** Pauses or resumes a group. Its consumers stay connected, and wait without errors. */
+  @PutMapping("/paused")
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @MergedBy(GroupMerges.ChangeMerge.class)
+  GroupPause setPaused(
+      @PathVariable String name, GroupCreation options, @RequestBody GroupPause request) {
+    requireGroup(name, options);
+    Boolean paused = request.paused();
+    if (paused == null) {
+      throw ApiException.invalid(
+          "'paused' is required", "Send {\"paused\":true} to pause the group, or false to resume.");
+    }
+    caller.recordReason(request.reason());
+    groups().admin().ensureExists(name);
+    groups().admin().setPaused(name, paused);
+    return request;
+  }
+
+  /**
+   * The options of a deletion.
+   *
+   * @param preview true to report the effect without changing anything
+   * @param expected the maximum number of messages that may be lost, as in {@code messages} of the
+   *     preview
+   * @param reason the reason, which is kept in the audit log
+   */
+  record Deletion(@Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {}
+
+  /**
+   * The effect of deleting a group.
+   *
+   * @param messages the number of messages that are lost: dead letters plus messages that wait for
+   *     a retry
+   * @param deadLetters the number of messages that failed permanently
+   * @param waitingForRetry the number of failed messages that would be redelivered
+   * @param unread the number of messages that the group has not received yet; they stay in their
+   *     topics
+   * @param members the members that must be stopped first
+   */
+  record GroupLoss(
+      long messages, long deadLetters, long waitingForRetry, long unread, List<String> members) {
+
+    void requireAccepted(@Nullable Long expected) {
+      MessageLossGuard.requireNoMembers(members);
+      MessageLossGuard.require(expected, messages, "failed messages of the group");
+    }
+  }
+
+  /**
+   * Deletes a group that has no members, together with its dead letters, its pending retries and
+   * its offsets.
+   */
+  @DeleteMapping
+  @MergedBy(GroupMerges.DeleteMerge.class)
+  ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
+    requireGroup(name, new GroupCreation(false));
+    GroupAdmin.DeletionEffect effect = groups().admin().previewDeletion(name);
+    GroupLoss loss =
+        new GroupLoss(
+            effect.deadLetters() + effect.retries(),
+            effect.deadLetters(),
+            effect.retries(),
+            effect.unread(),
+            effect.members());
+    if (Boolean.TRUE.equals(request.preview())) {
+      return ResponseEntity.ok(loss);
+    }
+    loss.requireAccepted(request.expected());
+    groups().delete(name, true);
+    return ResponseEntity.noContent().build();
+  }
+
+  /**
+   * Checks that the group exists and does not belong to a stream application. A preview runs this
+   * check too, so that no operator is asked to confirm a change that the broker would reject.
+   */
+  private void requireGroup(String name, GroupCreation options) {
+    if (brokers.isStreamApplication(name)) {
+      throw ApiException.conflict(
+          "GROUP_OF_STREAM",
+          "Group "
+              + name
+              + " belongs to a stream application, and its offsets are part of that application's"
+              + " state",
+          "To delete both the offsets and the state, run './mq streams reset " + name + "'.");
+    }
+    if (!Boolean.TRUE.equals(options.create())) {
+      brokers.requireGroup(name);
+    }
+  }
+
+  private static ApiException invalid(String text) {
+    return ApiException.invalid(
+        text,
+        "For example {\"topic\":\"orders\",\"to\":\"TIME\",\"at\":\"2026-12-01T00:00:00Z\"}.");
+  }
+
+  private GroupDirectory groups() {
+    return brokers.current().operations().groups();
+  }
+}

@@ -1,0 +1,458 @@
+package io.escrowmq.server.rest.topics;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.server.overview.TopicConsumerGroups;
+import io.escrowmq.server.overview.TopicUsage;
+import io.escrowmq.server.overview.TopicUsageMeter;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergedBy;
+import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.server.retention.RetentionLoss;
+import io.escrowmq.server.retention.RetentionView;
+import io.escrowmq.server.retention.TopicRetentionAdmin;
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.Flow;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicChanges;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.MultiMessageCoordinator;
+import io.escrowmq.tx.audit.AuditTrail;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.util.UriUtils;
+
+/** Topics and their queues. */
+@RestController
+@RequiresRole(Role.LOOK)
+@RequestMapping("/api/v1/topics")
+final class TopicController {
+
+  private final BrokerResolver brokers;
+
+  /** The system topics that are recognized by their full name. */
+  private final Set<String> systemTopics;
+
+  private final int defaultQueues;
+  private final RetentionPolicy storeRetention;
+  private final TimeSource time;
+  private final TopicUsageMeter usageMeter;
+
+  TopicController(
+      BrokerResolver brokers,
+      EscrowSettings settings,
+      TimeSource time,
+      TopicUsageMeter usageMeter) {
+    this.usageMeter = usageMeter;
+    this.time = time;
+    this.brokers = brokers;
+    this.systemTopics =
+        Set.of(
+            AuditTrail.QUEUE.topic(),
+            MultiMessageCoordinator.QUEUE.topic(),
+            TopicNames.TRACE,
+            TopicNames.replyOf(settings.cluster().name()));
+    this.defaultQueues = settings.topics().defaultQueues();
+    this.storeRetention =
+        new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE);
+  }
+
+  private TopicRetentionAdmin retention() {
+    return new TopicRetentionAdmin(storeRetention, brokers.archiveTier());
+  }
+
+  /** The resulting topic, or the result of a preview. */
+  sealed interface TopicAnswer permits TopicView, TopicLoss {}
+
+  /**
+   * A topic without its queues.
+   *
+   * @param note the effect of the change on existing messages; absent if there is none
+   * @param messages the number of messages in all queues; only in lists with {@code limit}
+   * @param system whether the topic is internal, or belongs to a group
+   * @param usage the size and the rates; only in lists with {@code limit}
+   * @param consumerGroups the groups that subscribe to the topic or have offsets in it; only in
+   *     lists with {@code limit}
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record TopicView(
+      String name,
+      int readQueues,
+      int writeQueues,
+      boolean readable,
+      boolean writable,
+      boolean ordered,
+      Map<String, String> attributes,
+      RetentionView retention,
+      @Nullable String note,
+      @Nullable Long messages,
+      boolean system,
+      @Nullable TopicUsage usage,
+      @Nullable List<String> consumerGroups)
+      implements TopicAnswer {}
+
+  private TopicView view(TopicConfig topic) {
+    return view(topic, null, null, null);
+  }
+
+  private TopicView view(
+      TopicConfig topic,
+      @Nullable String note,
+      @Nullable TopicUsage usage,
+      @Nullable List<String> consumerGroups) {
+    return new TopicView(
+        topic.name(),
+        topic.readQueues(),
+        topic.writeQueues(),
+        topic.readable(),
+        topic.writable(),
+        topic.ordered(),
+        topic.attributes(),
+        retention().view(topic),
+        note,
+        usage == null ? null : usage.messages(),
+        isSystem(topic.name()),
+        usage,
+        consumerGroups);
+  }
+
+  /** A queue: offsets {@code minOffset} (inclusive) to {@code maxOffset} (exclusive). */
+  record QueueView(int queue, long minOffset, long maxOffset, long messages) {}
+
+  /**
+   * A topic with its queues and its consumer groups.
+   *
+   * @param inPerSecond the rate of incoming messages over the last minute; absent if this broker
+   *     does not measure it
+   * @param readers up to 100 consumer groups, largest lag first
+   * @param sizeBytes the size that counts towards the topic's size limit; absent without a limit
+   */
+  record TopicDetails(
+      TopicView topic,
+      long messages,
+      List<QueueView> queues,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double inPerSecond,
+      List<TopicConsumerView> readers,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sizeBytes) {}
+
+  /**
+   * The filter for topics.
+   *
+   * @param limit the maximum number of topics in a response, 1 to 500; all if absent
+   * @param cursor the cursor from the previous response
+   * @param search a case-insensitive substring of the topic's name
+   * @param system whether to include system topics and the topics of groups; if absent, they are
+   *     included only without {@code limit}
+   * @param sort {@code name} (default), {@code messages}, {@code size}, {@code in} or {@code out}.
+   *     In a cluster, all but the first need {@code broker}
+   * @param order {@code asc} or {@code desc}; by default, names ascend and figures descend
+   */
+  record TopicQuery(
+      @Nullable Integer limit,
+      @Nullable String cursor,
+      @Nullable String search,
+      @Nullable Boolean system,
+      @Nullable String sort,
+      @Nullable String order) {}
+
+  /**
+   * A list of topics.
+   *
+   * @param total the number of topics that match the search
+   * @param nextCursor the cursor of the next page; absent on the last page
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Topics(List<TopicView> topics, @Nullable Integer total, @Nullable String nextCursor) {}
+
+  /** Lists all topics, or one page of them. */
+  @GetMapping
+  @AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER_FOR_ALL)
+  Topics list(TopicQuery query) {
+    boolean system = Objects.requireNonNullElse(query.system(), query.limit() == null);
+    List<TopicConfig> all =
+        brokers.current().topics().list().stream()
+            .filter(topic -> system || !isSystem(topic.name()))
+            .filter(topic -> ResultPage.matches(topic.name(), query.search()))
+            .toList();
+    TopicOrder order = TopicOrder.parse(query.sort(), query.order());
+    if (order.needsUsage() && !brokers.targetsOneBroker()) {
+      throw ApiException.invalid(
+          "Sorting by " + order.column() + " needs a broker",
+          "Name one with ?broker=, or get the sums of all brokers from /api/v1/topic-usage.");
+    }
+    Map<String, TopicUsage> usage =
+        order.needsUsage() ? usageMeter.measure(brokers.unchecked(), all) : Map.of();
+    Function<TopicConfig, String> key = topic -> order.key(topic.name(), usage.get(topic.name()));
+    if (query.limit() == null) {
+      return new Topics(
+          all.stream().sorted(Comparator.comparing(key)).map(this::view).toList(), null, null);
+    }
+    ResultPage<TopicConfig> page =
+        ResultPage.of(
+            all,
+            ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search()),
+            TopicConfig::name,
+            key);
+    return new Topics(views(page.entries()), page.total(), page.nextCursor());
+  }
+
+  /** Whether the topic is internal, and was not created for an application's messages. */
+  private boolean isSystem(String topic) {
+    return systemTopics.contains(topic)
+        || TopicNames.isReserved(topic)
+        || TopicNames.isRetry(topic)
+        || TopicNames.isDeadLetter(topic);
+  }
+
+  /**
+   * Returns the views of the topics. They include message counts and consumer groups only if the
+   * request is about one broker, because this server cannot count for the others.
+   */
+  private List<TopicView> views(List<TopicConfig> topics) {
+    if (!brokers.targetsOneBroker()) {
+      return topics.stream().map(this::view).toList();
+    }
+    Map<String, TopicUsage> usage = usageMeter.measure(brokers.unchecked(), topics);
+    Map<String, List<String>> readers =
+        TopicConsumerGroups.of(
+            brokers.current().operations().groups(),
+            topics.stream().map(TopicConfig::name).collect(Collectors.toSet()));
+    return topics.stream()
+        .map(topic ->
+            view(
+                topic,
+                null,
+                usage.get(topic.name()),
+                readers.getOrDefault(topic.name(), List.of())))
+        .toList();
+  }
+
+  private static int queues(TopicConfig topic) {
+    return Math.max(topic.readQueues(), topic.writeQueues());
+  }
+
+  /** Describes a topic, its queues and their offsets. */
+  @GetMapping("/{name}")
+  TopicDetails describe(@PathVariable String name) {
+    TopicConfig topic = brokers.topic(name);
+    List<QueueView> queues = new ArrayList<>();
+    long messages = 0;
+    for (int queue = 0; queue < queues(topic); queue++) {
+      QueueBounds bounds = brokers.current().offsets().bounds(new QueueId(name, queue));
+      long stored = messagesIn(new QueueId(name, queue), bounds);
+      queues.add(new QueueView(queue, bounds.min(), bounds.max(), stored));
+      messages += stored;
+    }
+    return new TopicDetails(
+        view(topic),
+        messages,
+        queues,
+        TopicConsumerView.perSecond(brokers.current(), Flow.Kind.SENT, name, ""),
+        TopicConsumerView.of(brokers.current(), name, time.nowMs()),
+        report().sizeBytes(name).stream().boxed().findFirst().orElse(null));
+  }
+
+  private long messagesIn(QueueId queue, QueueBounds bounds) {
+    return Math.max(0, bounds.size() - report().compactedOffsets(queue));
+  }
+
+  /** Creates a topic. */
+  @RequiresRole(Role.OPERATE)
+  @PostMapping
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  ResponseEntity<TopicView> create(@RequestBody TopicChangeRequest request) {
+    String name = request.name();
+    if (name == null || name.isBlank()) {
+      throw ApiException.invalid(
+          "'name' is required",
+          "Send a JSON object with 'name', for example {\"name\":\"orders\",\"queues\":4}.");
+    }
+    if (find(name).isPresent()) {
+      throw ApiException.conflict(
+          "TOPIC_EXISTS",
+          "Topic " + name + " already exists",
+          "Change it with PUT /api/v1/topics/" + name + ".");
+    }
+    TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
+    brokers.current().topics().createOrUpdate(created);
+    return ResponseEntity.created(
+            URI.create(
+                "/api/v1/topics/" + UriUtils.encodePathSegment(name, StandardCharsets.UTF_8)))
+        .body(view(created));
+  }
+
+  /**
+   * The options of a change that may lose messages.
+   *
+   * @param preview true to report the loss without changing anything
+   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of
+   *     the preview
+   * @param reason the reason, which is kept in the audit log
+   * @param confirm true to apply a change that shortens the retention or changes compaction
+   */
+  record ChangeOptions(
+      @Nullable Boolean preview,
+      @Nullable Long expected,
+      @Nullable String reason,
+      @Nullable Boolean confirm) {
+
+    boolean isPreview() {
+      return Boolean.TRUE.equals(preview);
+    }
+
+    long maxUnread() {
+      return Objects.requireNonNullElse(expected, TopicChanges.NO_LIMIT);
+    }
+  }
+
+  /**
+   * The messages that a change deletes or hides.
+   *
+   * @param unread the number of these messages that some group has not received yet; all of them if
+   *     no group reads the topic
+   * @param delayed the number of these messages that wait for their delivery time or a retry
+   * @param inTransactions the number of these messages that open transactions hold; the topic
+   *     cannot be deleted while there are any
+   * @param groups the groups that read the topic
+   * @param note any other effect of the change; absent if there is none
+   * @param retention the part of the loss that a changed retention causes; absent if the retention
+   *     stays the same
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record TopicLoss(
+      long messages,
+      long unread,
+      long delayed,
+      long inTransactions,
+      List<String> groups,
+      @Nullable String note,
+      @Nullable RetentionLoss retention)
+      implements TopicAnswer {
+
+    /** Returns the total loss of several brokers. */
+    static TopicLoss ofAll(List<TopicLoss> losses) {
+      return new TopicLoss(
+          losses.stream().mapToLong(TopicLoss::messages).sum(),
+          losses.stream().mapToLong(TopicLoss::unread).sum(),
+          losses.stream().mapToLong(TopicLoss::delayed).sum(),
+          losses.stream().mapToLong(TopicLoss::inTransactions).sum(),
+          losses.stream().flatMap(it -> it.groups().stream()).distinct().sorted().toList(),
+          losses.stream().map(TopicLoss::note).filter(Objects::nonNull).findFirst().orElse(null),
+          losses.stream()
+              .map(TopicLoss::retention)
+              .filter(Objects::nonNull)
+              .reduce(RetentionLoss::plus)
+              .orElse(null));
+    }
+  }
+
+  /** Creates or changes a topic. Settings that the request omits stay unchanged. */
+  @RequiresRole(Role.OPERATE)
+  @PutMapping("/{name}")
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @MergedBy(TopicChangeMerge.class)
+  ResponseEntity<TopicAnswer> put(
+      @PathVariable String name, ChangeOptions options, @RequestBody TopicChangeRequest request) {
+    Optional<TopicConfig> before = find(name);
+    TopicConfig requested = request.applyTo(before.orElse(TopicConfig.of(name, defaultQueues)));
+    TopicChanges.RemovedQueues removed =
+        request.readQueues() == null
+            ? TopicChanges.RemovedQueues.DRAIN
+            : TopicChanges.RemovedQueues.HIDE;
+    if (options.isPreview()) {
+      return ResponseEntity.ok(
+          loss(before.orElse(requested), changes().previewUpdate(requested, removed)));
+    }
+    if (options.expected() == null && before.isPresent()) {
+      requireConfirmation(before.get(), requested, request, options);
+    }
+    TopicChanges.Effect effect = changes().update(requested, removed, options.maxUnread());
+    MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
+    return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
+        .body(view(effect.topic(), effect.note().orElse(null), null, null));
+  }
+
+  /**
+   * Rejects a change of the retention that can delete messages, unless the request has {@code
+   * confirm=true}. For compatibility with earlier releases, a retention that is set directly in
+   * {@code attributes} needs no confirmation.
+   */
+  private void requireConfirmation(
+      TopicConfig before, TopicConfig after, TopicChangeRequest request, ChangeOptions options) {
+    if (!Boolean.TRUE.equals(options.confirm())
+        && retention().needsConfirmation(before, after)
+        && (request.retention() != null || retention().dropsLongRetention(before, after))) {
+      // A change that the broker would reject is reported as such, not as unconfirmed.
+      changes().previewUpdate(after, TopicChanges.RemovedQueues.DRAIN);
+      throw MessageLossGuard.unconfirmedRetention(before.name());
+    }
+  }
+
+  private TopicLoss loss(TopicConfig before, TopicChanges.Effect effect) {
+    TopicChanges.Loss loss = effect.loss();
+    return new TopicLoss(
+        loss.messages(),
+        loss.unread(),
+        loss.delayed(),
+        loss.inTransactions(),
+        brokers.current().operations().groups().consuming(before.name()),
+        effect.note().orElse(null),
+        effect.retention().map(it -> retention().loss(it, before, effect.topic())).orElse(null));
+  }
+
+  private TopicChanges changes() {
+    return brokers.current().topics().changes();
+  }
+
+  private RetentionReport report() {
+    return brokers.current().operations().retention();
+  }
+
+  /** Deletes a topic with its messages. */
+  @RequiresRole(Role.OPERATE)
+  @DeleteMapping("/{name}")
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @MergedBy(TopicChangeMerge.class)
+  ResponseEntity<TopicLoss> delete(@PathVariable String name, ChangeOptions options) {
+    TopicConfig topic = brokers.topic(name);
+    if (options.isPreview()) {
+      return ResponseEntity.ok(loss(topic, changes().previewDeletion(name)));
+    }
+    TopicChanges.Effect effect = changes().delete(name, options.maxUnread());
+    MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
+    return ResponseEntity.noContent().build();
+  }
+
+  private Optional<TopicConfig> find(String name) {
+    return brokers.current().topics().configured(name);
+  }
+}

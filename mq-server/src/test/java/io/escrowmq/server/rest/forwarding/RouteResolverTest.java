@@ -1,0 +1,188 @@
+package io.escrowmq.server.rest.forwarding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
+import io.escrowmq.server.rest.forwarding.RouteResolver.Route;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
+import org.springframework.core.type.filter.AnnotationTypeFilter;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockServletContext;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.support.GenericWebApplicationContext;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+
+/** Checks for every route which server or broker answers it when servers share a store. */
+final class RouteResolverTest {
+
+  private static final List<String> ROUTES_WITHOUT_BROKER =
+      List.of(
+          "GET /api/v1/backups/{id} THIS_SERVER",
+          "POST /api/v1/backups THIS_SERVER",
+          "GET /api/v1/cluster THIS_SERVER",
+          "PUT /api/v1/configuration EACH_BROKER",
+          "GET /api/v1/cluster/status THIS_SERVER",
+          "POST /api/v1/cluster/drain THIS_SERVER",
+          "DELETE /api/v1/cluster/drain THIS_SERVER",
+          "GET /api/v1/cluster/members THIS_SERVER",
+          "POST /api/v1/cluster/members FIRST_BROKER",
+          "DELETE /api/v1/cluster/members/{member} FIRST_BROKER",
+          "GET /api/v1/devices FIRST_BROKER",
+          "GET /api/v1/devices/session FIRST_BROKER",
+          "DELETE /api/v1/devices/session FIRST_BROKER",
+          "GET /api/v1/devices/retained FIRST_BROKER",
+          "DELETE /api/v1/devices/retained FIRST_BROKER",
+          "GET /api/v1/encryption-keys THIS_SERVER",
+          "POST /api/v1/groups EACH_BROKER",
+          "PUT /api/v1/groups/{name} EACH_BROKER",
+          "PUT /api/v1/groups/{name}/paused EACH_BROKER",
+          "DELETE /api/v1/outboxes/{source} EACH_BROKER",
+          "PUT /api/v1/links/{site} EACH_BROKER",
+          "DELETE /api/v1/links/{site} EACH_BROKER",
+          "GET /api/v1/openapi.json THIS_SERVER",
+          "GET /api/v1/jobs EACH_BROKER",
+          "GET /api/v1/jobs/{name} EACH_BROKER",
+          "PUT /api/v1/jobs/{name} EACH_BROKER",
+          "DELETE /api/v1/jobs/{name} EACH_BROKER",
+          "POST /api/v1/jobs/{name}/stop EACH_BROKER",
+          "POST /api/v1/jobs/{name}/start EACH_BROKER",
+          "GET /api/v1/topics/{name}/columns FIRST_BROKER",
+          "POST /api/v1/sql/try FIRST_BROKER",
+          "POST /api/v1/archive/take EACH_BROKER",
+          "DELETE /api/v1/archive/topics/{topic} EACH_BROKER",
+          "GET /api/v1/quotas ANY_BROKER",
+          "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",
+          "DELETE /api/v1/quotas/defaults/{type} EACH_BROKER",
+          "PUT /api/v1/quotas/{type}/{name} EACH_BROKER",
+          "DELETE /api/v1/quotas/{type}/{name} EACH_BROKER",
+          "GET /api/v1/session THIS_SERVER",
+          "POST /api/v1/session THIS_SERVER",
+          "DELETE /api/v1/session THIS_SERVER",
+          "GET /api/v1/session/methods THIS_SERVER",
+          "POST /api/v1/session/oidc/start THIS_SERVER",
+          "POST /api/v1/session/oidc/finish THIS_SERVER",
+          "GET /api/v1/topics THIS_SERVER_FOR_ALL",
+          "POST /api/v1/topics EACH_BROKER",
+          "PUT /api/v1/topics/{name} EACH_BROKER",
+          "DELETE /api/v1/topics/{name} EACH_BROKER",
+          "GET /api/v1/permissions ANY_BROKER",
+          "PUT /api/v1/permissions EACH_BROKER",
+          "POST /api/v1/permissions/add EACH_BROKER",
+          "POST /api/v1/permissions/remove EACH_BROKER",
+          "POST /api/v1/users/{name} EACH_BROKER",
+          "GET /api/v1/users ANY_BROKER",
+          "GET /api/v1/users/{name} ANY_BROKER",
+          "PUT /api/v1/users/{name} EACH_BROKER",
+          "DELETE /api/v1/users/{name} EACH_BROKER",
+          "GET /api/v1/users/{name}/rights ANY_BROKER",
+          "PUT /api/v1/users/{name}/rights EACH_BROKER");
+
+  private static final GenericWebApplicationContext CONTEXT =
+      new GenericWebApplicationContext(new MockServletContext());
+
+  @BeforeAll
+  static void readControllers() {
+    var controllers = new ClassPathScanningCandidateComponentProvider(false);
+    controllers.addIncludeFilter(new AnnotationTypeFilter(RestController.class));
+    for (BeanDefinition controller : controllers.findCandidateComponents("io.escrowmq.server")) {
+      controller.setLazyInit(true); // no controller is instantiated
+      CONTEXT.registerBeanDefinition(String.valueOf(controller.getBeanClassName()), controller);
+    }
+    CONTEXT.registerBean(RequestMappingHandlerMapping.class);
+    CONTEXT.refresh();
+  }
+
+  @AfterAll
+  static void close() {
+    CONTEXT.close();
+  }
+
+  private static Route route(String method, String path) {
+    return new RouteResolver(CONTEXT.getBeanProvider(RequestMappingHandlerMapping.class))
+        .of(new MockHttpServletRequest(method, path));
+  }
+
+  /** By default a route needs the parameter {@code broker}. Every exception must be listed here. */
+  @Test
+  void theseRoutesNeedNoBroker() {
+    List<String> found = new ArrayList<>();
+    CONTEXT
+        .getBean(RequestMappingHandlerMapping.class)
+        .getHandlerMethods()
+        .forEach((route, handler) -> {
+          RouteTarget routeTarget = Route.of(handler).answeredBy();
+          if (routeTarget != RouteTarget.ONE_BROKER) {
+            String method = route.getMethodsCondition().getMethods().iterator().next().name();
+            found.add(
+                method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
+          }
+        });
+    assertThat(found).containsExactlyInAnyOrderElementsOf(ROUTES_WITHOUT_BROKER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET, transactions, ConcatenatedPages",
+    "GET, transactions/conflicts, ConcatenatedPages",
+    "GET, transactions/proposals, ConcatenatedPages",
+    "GET, transactions/x, FirstMatch",
+    "POST, transactions/x/decision, FirstMatch",
+    "POST, transactions/x/rearm, FirstMatch",
+    "POST, transactions/x/withdraw, FirstMatch",
+    "POST, transactions/decisions, DecisionsMerge",
+    "GET, dead-letters, Groups",
+    "GET, dead-letters/x, Pages",
+    "GET, dead-letters/x/export, Pages",
+    "POST, dead-letters/x/resends, DeadLetterChangeMerge",
+    "POST, dead-letters/x/moves, DeadLetterChangeMerge",
+    "POST, dead-letters/x/purges, DeadLetterChangeMerge",
+    "GET, delayed, ConcatenatedPages",
+    "DELETE, delayed/x, FirstMatch",
+    "GET, sagas, ConcatenatedPages",
+    "GET, sagas/x, FirstMatch",
+    "POST, sagas/x/retry, FirstMatch",
+    "POST, sagas/x/turn-back, FirstMatch",
+    "POST, sagas/x/answer, FirstMatch",
+    "POST, sagas/x/withdraw, FirstMatch",
+    "GET, streams, ListMerge",
+    "GET, streams/x, DetailsMerge",
+    "POST, streams/x/resume, ResumeMerge",
+    "POST, streams/x/reset, ResetMerge",
+    "GET, groups, ListMerge",
+    "GET, groups/x, DetailsMerge",
+    "POST, groups/x/offset-resets, ResetMerge",
+    "DELETE, groups/x, DeleteMerge",
+    "PUT, topics/x, TopicChangeMerge",
+    "DELETE, topics/x, TopicChangeMerge",
+  })
+  void theseRoutesMergeTheResponsesOfAllBrokers(String method, String path, String function) {
+    assertThat(route(method, "/api/v1/" + path).merge().map(Class::getSimpleName))
+        .contains(function);
+  }
+
+  @Test
+  void aRequestIsKnownByItsRoute() {
+    assertThat(route("GET", "/api/v1/topics/orders"))
+        .extracting(Route::answeredBy, Route::streamed, Route::merge)
+        .containsExactly(RouteTarget.ONE_BROKER, false, Optional.empty());
+    assertThat(route("DELETE", "/api/v1/topics/orders").answeredBy())
+        .isEqualTo(RouteTarget.EACH_BROKER);
+    assertThat(route("GET", "/actuator/health").answeredBy()).isEqualTo(RouteTarget.THIS_SERVER);
+  }
+
+  @Test
+  void answersOfAnyLengthAreHandedOnAsTheyCome() {
+    assertThat(List.of("/api/v1/live", "/api/v1/audit/export", "/api/v1/transactions/export"))
+        .allSatisfy(path -> assertThat(route("GET", path).streamed()).isTrue());
+    assertThat(route("GET", "/api/v1/transactions/conflicts").streamed()).isFalse();
+  }
+}
