@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
+import io.escrowmq.protocol.remoting.wire.ClientVersions;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.ClientSoftware;

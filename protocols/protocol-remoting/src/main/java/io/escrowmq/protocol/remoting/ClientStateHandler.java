@@ -2,12 +2,14 @@ package io.escrowmq.protocol.remoting;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.CheckSubscription;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.ConsumerList;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.HeartBeat;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueLocks;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Unregister;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Heartbeat;

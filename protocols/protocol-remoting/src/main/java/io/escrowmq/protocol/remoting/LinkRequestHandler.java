@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;

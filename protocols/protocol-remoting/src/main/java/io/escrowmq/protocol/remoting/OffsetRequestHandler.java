@@ -1,7 +1,10 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.TopicAdminHandler;
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.request.WireEnum;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;

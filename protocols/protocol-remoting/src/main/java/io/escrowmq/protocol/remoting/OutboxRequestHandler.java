@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.protocol.remoting.request.OutboxBatchDecoder;
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;

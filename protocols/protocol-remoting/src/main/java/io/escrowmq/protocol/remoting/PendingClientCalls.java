@@ -1,7 +1,9 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.RemotingClient.Reply;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -23,14 +25,6 @@ final class PendingClientCalls {
   private final Map<Integer, CompletableFuture<Reply>> pending = new ConcurrentHashMap<>();
   private final AtomicInteger nextOpaque = new AtomicInteger(FIRST_OPAQUE);
   private volatile boolean closed;
-
-  /**
-   * The client's response.
-   *
-   * @param command the header
-   * @param body a copy of the body
-   */
-  record Reply(RemotingCommand command, ByteBuffer body) {}
 
   /** A request frame to be sent, and the future of its response. */
   record PendingCall(RemotingWriteQueue.Outbound frame, CompletableFuture<Reply> reply) {}

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;

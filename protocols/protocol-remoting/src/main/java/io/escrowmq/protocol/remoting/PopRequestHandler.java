@@ -2,6 +2,8 @@ package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.request.WireEnum;
+import io.escrowmq.protocol.remoting.routes.QueueAssignmentHandler;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;

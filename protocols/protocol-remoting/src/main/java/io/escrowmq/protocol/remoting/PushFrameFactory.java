@@ -1,10 +1,12 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.OffsetAdminHandler;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
 import io.escrowmq.protocol.remoting.wire.OffsetMessageId;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;

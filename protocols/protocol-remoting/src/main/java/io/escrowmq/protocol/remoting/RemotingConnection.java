@@ -4,14 +4,15 @@ import io.escrowmq.protocol.net.ConnectionSendPipeline;
 import io.escrowmq.protocol.net.LingeringClose;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.remoting.admin.RemotingClient;
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Unparsed;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
-import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -37,10 +38,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles one client connection: reads requests, enforces the per-connection limits, and writes
  * responses and server-initiated requests. Created per channel; the broker sees it as a {@link
- * ClientConnection}.
+ * RemotingClient}.
  */
 final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame>
-    implements ClientConnection {
+    implements RemotingClient {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingConnection.class);
 
   private static final RemotingResponse SHUTTING_DOWN =
@@ -116,11 +117,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return true;
   }
 
-  /**
-   * Sends a request to the client and returns the future of the response; see {@link
-   * PendingClientCalls#register}.
-   */
-  CompletableFuture<PendingClientCalls.Reply> sendRequest(
+  @Override
+  public CompletableFuture<Reply> sendRequest(
       int code, Map<String, String> fields, List<ByteBuffer> body, Duration timeout) {
     PendingClientCalls.PendingCall call =
         pendingCalls.register(code, fields, body, peer.encoding(), timeout);
@@ -168,13 +166,13 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return Author.of(user().orElse(""), "remoting@" + remoteAddress.getAddress().getHostAddress());
   }
 
-  /** Returns the programming language that the client has reported. */
-  ClientLanguage language() {
+  @Override
+  public ClientLanguage language() {
     return peer.clientLanguage();
   }
 
-  /** Returns the client's version as a protocol ordinal, or 0 if not yet reported. */
-  int version() {
+  @Override
+  public int version() {
     return peer.version();
   }
 

@@ -1,7 +1,11 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.AdminRequestDispatcher;
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.routes.QueueAssignmentHandler;
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.audit.Author;

@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.audit.Author;

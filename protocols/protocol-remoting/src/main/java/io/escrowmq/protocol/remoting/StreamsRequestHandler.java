@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.stream.coordinator.Commit;

@@ -6,10 +6,9 @@
  * <p>Start with {@link io.escrowmq.protocol.remoting.RemotingProtocolProvider}. A request passes
  * from {@link io.escrowmq.protocol.remoting.RemotingConnection} (one per connection: back pressure,
  * responses) through {@link io.escrowmq.protocol.remoting.RequestDispatcher} to one of the {@code
- * *Handler} classes, which calls the broker. Requests that only admin tools send go to the {@code
- * *AdminHandler} classes. {@code RequestParser} parses sends and requests about a client's own
- * state. Every other request is parsed by its handler, so adding such a request means adding a case
- * there.
+ * *Handler} classes, which calls the broker. Requests that only admin tools send go to the package
+ * {@code admin}. {@code RequestParser} parses sends and requests about a client's own state. Every
+ * other request is parsed by its handler, so adding such a request means adding a case there.
  */
 @NullMarked
 package io.escrowmq.protocol.remoting;

@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.protocol.remoting.admin.AdminRequestDispatcher;
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Admin;
 import io.escrowmq.protocol.remoting.request.RequestParser;

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.ConsumeStatsEncoder;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.protocol.groups.GroupStatus;

@@ -4,6 +4,7 @@ import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Routes.Route;

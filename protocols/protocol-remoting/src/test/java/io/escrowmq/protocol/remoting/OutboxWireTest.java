@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.protocol.remoting.request.OutboxBatchDecoder;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Fenced;

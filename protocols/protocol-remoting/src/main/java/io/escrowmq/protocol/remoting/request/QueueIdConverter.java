@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.request;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -7,10 +7,10 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
 
 /** Validates queue identifiers from requests, and converts them to JSON for responses. */
-final class QueueIdConverter {
+public final class QueueIdConverter {
   private QueueIdConverter() {}
 
-  static QueueId of(String topic, int queue) {
+  public static QueueId of(String topic, int queue) {
     if (queue < 0 || topic.isEmpty() || topic.length() > QueueId.MAX_TOPIC_LENGTH) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -22,7 +22,7 @@ final class QueueIdConverter {
   }
 
   /** Converts a queue of this broker to JSON, as {@link QueueRef#json} does. */
-  static Object json(BrokerServices services, QueueId queue) {
+  public static Object json(BrokerServices services, QueueId queue) {
     return new QueueRef(queue.topic(), services.identity().name(), queue.queue()).json();
   }
 }

@@ -1,9 +1,11 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -26,7 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests that reset, clone or inspect the offsets of consumer groups. */
-final class OffsetAdminHandler {
+public final class OffsetAdminHandler {
   /** The timestamp value that stands for the end of the queue. */
   private static final long END_OF_QUEUE = -1;
 
@@ -138,7 +140,7 @@ final class OffsetAdminHandler {
   }
 
   /** Converts offsets by broker and queue to the table that clients and admin tools expect. */
-  static Object offsetTable(Map<String, Map<QueueId, Long>> byBroker) {
+  public static Object offsetTable(Map<String, Map<QueueId, Long>> byBroker) {
     Map<Object, Long> table = new LinkedHashMap<>();
     byBroker.forEach((broker, offsets) ->
         offsets.forEach((queue, offset) ->

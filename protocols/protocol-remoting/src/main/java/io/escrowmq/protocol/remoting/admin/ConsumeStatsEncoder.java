@@ -1,7 +1,9 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Flow.Kind;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Converts the offsets and lag of consumer groups to the JSON that admin tools expect. */
-final class ConsumeStatsEncoder {
+public final class ConsumeStatsEncoder {
   private final BrokerServices services;
 
   ConsumeStatsEncoder(BrokerServices services) {
@@ -79,7 +81,7 @@ final class ConsumeStatsEncoder {
   }
 
   /** Returns the topics that have an offset for at least one queue. */
-  static Set<String> topics(Map<QueueId, Long> offsets) {
+  public static Set<String> topics(Map<QueueId, Long> offsets) {
     return offsets.keySet().stream()
         .map(QueueId::topic)
         .collect(Collectors.toCollection(LinkedHashSet::new));

@@ -1,9 +1,10 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.routes;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.CreateTopic;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -19,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Handles route lookups, which are the name server's role, and topic creation. */
-final class TopicRouteHandler {
+public final class TopicRouteHandler {
   private final BrokerServices services;
   private final Routes routes;
 
-  TopicRouteHandler(BrokerServices services, Routes routes) {
+  public TopicRouteHandler(BrokerServices services, Routes routes) {
     this.services = services;
     this.routes = routes;
   }
@@ -33,7 +34,7 @@ final class TopicRouteHandler {
    * as it responds, so a server that is partitioned from the others closes the connection to make
    * the client switch to a server with current routes.
    */
-  RemotingResponse route(RemotingRequest.Route request) {
+  public RemotingResponse route(RemotingRequest.Route request) {
     RemotingResponse response = routeResponse(routes.of(request.topic()), request);
     return routes.isCutOff() ? response.thenClose() : response;
   }
@@ -49,7 +50,7 @@ final class TopicRouteHandler {
   }
 
   /** Converts the routes of a topic to the JSON that clients expect. */
-  static Object json(List<Route> routes, boolean quotedKeys) {
+  public static Object json(List<Route> routes, boolean quotedKeys) {
     boolean ordered = routes.stream().anyMatch(route -> route.topic().ordered());
     Stream<Route> withQueues = routes.stream().filter(TopicRouteHandler::hasQueues);
     return object(
@@ -83,7 +84,7 @@ final class TopicRouteHandler {
   }
 
   /** Converts a broker's address to JSON. Old clients expect the broker id as an unquoted key. */
-  static Object json(BrokerIdentity broker, boolean quotedKeys) {
+  public static Object json(BrokerIdentity broker, boolean quotedKeys) {
     return object(
         "brokerAddrs", object(quotedKeys ? "0" : 0, address(broker.address())),
         "brokerName", broker.name(),
@@ -92,13 +93,13 @@ final class TopicRouteHandler {
   }
 
   /** Formats an address. A host name is not resolved, because clients resolve it themselves. */
-  static String address(InetSocketAddress address) {
+  public static String address(InetSocketAddress address) {
     String host = AdvertisedAddress.hostOf(address);
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
   /** Creates or updates a topic. Blocking. */
-  RemotingResponse create(CreateTopic create) {
+  public RemotingResponse create(CreateTopic create) {
     create(services, create);
     return RemotingResponse.success();
   }
@@ -107,7 +108,7 @@ final class TopicRouteHandler {
    * Creates or updates a topic, applying the attribute changes to the existing attributes.
    * Blocking.
    */
-  static void create(BrokerServices services, CreateTopic create) {
+  public static void create(BrokerServices services, CreateTopic create) {
     Map<String, String> attributes =
         new LinkedHashMap<>(
             services.topics().route(create.topic()).map(TopicConfig::attributes).orElse(Map.of()));

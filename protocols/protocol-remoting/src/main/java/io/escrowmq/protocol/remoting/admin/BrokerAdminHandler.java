@@ -1,8 +1,9 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;

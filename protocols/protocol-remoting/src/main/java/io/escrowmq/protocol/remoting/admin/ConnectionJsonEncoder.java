@@ -1,8 +1,10 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
+import io.escrowmq.protocol.remoting.wire.ClientVersions;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ClientSoftware;
@@ -37,7 +39,7 @@ final class ConnectionJsonEncoder {
   }
 
   private static ClientLanguage language(ClientConnection connection) {
-    return connection instanceof RemotingConnection remoting
+    return connection instanceof RemotingClient remoting
         ? remoting.language()
         : ClientSoftware.parse(connection.clientDescription())
             .map(it -> languageOf(it.language()))
@@ -58,7 +60,7 @@ final class ConnectionJsonEncoder {
    * is reported as the server's, because tools take 0 for RocketMQ 3.0.
    */
   private static int version(ClientConnection connection) {
-    return connection instanceof RemotingConnection remoting
+    return connection instanceof RemotingClient remoting
         ? remoting.version()
         : ClientSoftware.parse(connection.clientDescription())
             .flatMap(it -> ClientVersions.numberOf(it.version()))

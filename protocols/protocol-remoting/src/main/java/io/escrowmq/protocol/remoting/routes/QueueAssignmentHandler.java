@@ -1,10 +1,11 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.routes;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.WireEnum;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.RequestModes;
 import io.escrowmq.spi.protocol.RequestModes.Mode;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * or pull (source of the rules: Apache RocketMQ 5.x, request 400). A response without a list tells
  * the client to keep its current assignment. Blocking.
  */
-final class QueueAssignmentHandler {
+public final class QueueAssignmentHandler {
 
   private static final String RETRY_PREFIX = "%RETRY%";
   private static final String STRATEGY_AVERAGE = "AVG";
@@ -35,13 +36,13 @@ final class QueueAssignmentHandler {
   private final BrokerServices services;
   private final Routes routes;
 
-  QueueAssignmentHandler(BrokerServices services, Routes routes) {
+  public QueueAssignmentHandler(BrokerServices services, Routes routes) {
     this.services = services;
     this.routes = routes;
   }
 
   /** Handles request 401, which sets whether a group consumes a topic by pull or by pop. */
-  RemotingResponse setMode(JsonObject mode) {
+  public RemotingResponse setMode(JsonObject mode) {
     modes()
         .set(
             new Mode(
@@ -53,7 +54,7 @@ final class QueueAssignmentHandler {
   }
 
   /** Handles request 402, which lists the configured mode (pull or pop) of each group and topic. */
-  RemotingResponse listModes() {
+  public RemotingResponse listModes() {
     Map<String, Map<String, Object>> byTopic = new LinkedHashMap<>();
     for (Mode mode : modes().all()) {
       byTopic
@@ -70,7 +71,7 @@ final class QueueAssignmentHandler {
   }
 
   /** Handles request 400, which returns the queues that are assigned to one member of a group. */
-  RemotingResponse queryAssignment(JsonObject request) {
+  public RemotingResponse queryAssignment(JsonObject request) {
     String group = request.text("consumerGroup");
     String topic = request.text("topic");
     Optional<Mode> mode =

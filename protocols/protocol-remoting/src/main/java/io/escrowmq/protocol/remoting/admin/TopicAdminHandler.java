@@ -1,10 +1,13 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.CreateTopic;
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -23,7 +26,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests about topics. */
-final class TopicAdminHandler {
+public final class TopicAdminHandler {
   private static final int MAX_QUEUE_ENTRIES = 1024;
   private final BrokerServices services;
 
@@ -198,7 +201,7 @@ final class TopicAdminHandler {
    * Returns the store time of the first message at or after an offset, or empty if the offset is
    * outside the queue's bounds.
    */
-  static OptionalLong storedAtMs(BrokerServices services, QueueId queue, long offset) {
+  public static OptionalLong storedAtMs(BrokerServices services, QueueId queue, long offset) {
     return offset < 0
         ? OptionalLong.empty()
         : services.offsets().headers().look(queue, offset, 1).stream()

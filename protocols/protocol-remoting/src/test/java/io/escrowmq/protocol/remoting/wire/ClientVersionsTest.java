@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 

@@ -1,6 +1,5 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
-import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
 import java.nio.ByteBuffer;
@@ -23,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one instance per connection, confined to the event loop, because the instance caches
  * the initialized MAC of the connection's user.
  */
-final class AclSignatureVerifier {
+public final class AclSignatureVerifier {
   private static final String ACCESS_KEY = "AccessKey";
   private static final String SIGNATURE = "Signature";
   private static final String ALGORITHM = "HmacSHA1";
 
   /** The header fields that signing adds to a request. */
-  static final Set<String> FIELDS = Set.of(ACCESS_KEY, SIGNATURE, "SecurityToken");
+  public static final Set<String> FIELDS = Set.of(ACCESS_KEY, SIGNATURE, "SecurityToken");
 
   /**
    * The version ordinal of release 4.9.3. Clients up to that release add the field {@link
@@ -54,7 +53,7 @@ final class AclSignatureVerifier {
   private @Nullable Mac mac;
 
   /** The result of verifying a request. */
-  sealed interface Signer {
+  public sealed interface Signer {
     /** The request was signed by this user. */
     record Known(Principal principal) implements Signer {}
 
@@ -62,12 +61,12 @@ final class AclSignatureVerifier {
     record Unknown(String reason) implements Signer {}
   }
 
-  AclSignatureVerifier(Authority authority) {
+  public AclSignatureVerifier(Authority authority) {
     this.authority = authority;
   }
 
   /** Identifies the signer of a request. The body buffer is not modified. */
-  Signer verify(RemotingCommand command, ByteBuffer body) {
+  public Signer verify(RemotingCommand command, ByteBuffer body) {
     Map<String, String> fields = command.extFields();
     String name = fields.get(ACCESS_KEY);
     String signature = fields.get(SIGNATURE);

@@ -1,8 +1,10 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.AclSignatureVerifier;
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
 import io.escrowmq.protocol.remoting.wire.ObjectKeyedJsonReader;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -154,19 +156,19 @@ final class ConsumerAdminHandler {
     Map<String, String> fields = new HashMap<>(requestFields);
     // Remove the signature, so that the consumer cannot replay the admin tool's signed request.
     fields.keySet().removeAll(AclSignatureVerifier.FIELDS);
-    Optional<RemotingConnection> client =
+    Optional<RemotingClient> client =
         services.operations().groups().consumers(group).stream()
             .filter(member -> member.clientId().equals(clientId))
             .map(GroupDirectory.Consumer::connection)
-            .filter(RemotingConnection.class::isInstance)
-            .map(RemotingConnection.class::cast)
+            .filter(RemotingClient.class::isInstance)
+            .map(RemotingClient.class::cast)
             .findFirst();
     if (client.isEmpty()) {
       return RemotingResponse.error(
           ResponseCodes.SYSTEM_ERROR, "The Consumer <" + group + "> <" + clientId + "> not online");
     }
     try {
-      PendingClientCalls.Reply reply =
+      RemotingClient.Reply reply =
           client.get().sendRequest(code, fields, body, RESPONSE_TIMEOUT).join();
       return new RemotingResponse(
           reply.command().code(),

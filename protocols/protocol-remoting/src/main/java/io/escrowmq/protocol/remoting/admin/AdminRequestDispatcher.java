@@ -1,6 +1,7 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -18,13 +19,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Dispatches the requests of RocketMQ's admin tools, mqadmin and the dashboard. Blocking. */
-final class AdminRequestDispatcher {
+public final class AdminRequestDispatcher {
 
   /**
    * The codes of RocketMQ maintenance requests that this server does not need. They do nothing and
    * report success, so that operators' scripts can continue.
    */
-  static final Set<Integer> NO_OP_REQUESTS =
+  public static final Set<Integer> NO_OP_REQUESTS =
       Set.of(
           RequestCodes.DELETE_TOPIC_IN_NAMESRV,
           RequestCodes.REGISTER_TOPIC_IN_NAMESRV,
@@ -43,7 +44,7 @@ final class AdminRequestDispatcher {
     @Nullable RemotingResponse handle(RequestFields request);
   }
 
-  AdminRequestDispatcher(BrokerServices services, Routes routes, TimeSource time) {
+  public AdminRequestDispatcher(BrokerServices services, Routes routes, TimeSource time) {
     this.services = services;
     this.handlers =
         List.of(
@@ -88,7 +89,7 @@ final class AdminRequestDispatcher {
    *
    * @param user the requesting user; empty if authentication is disabled
    */
-  Optional<RemotingResponse> handle(RequestFields request, Optional<String> user) {
+  public Optional<RemotingResponse> handle(RequestFields request, Optional<String> user) {
     for (Handler handler : handlers) {
       RemotingResponse response = handler.handle(request);
       if (response != null) {

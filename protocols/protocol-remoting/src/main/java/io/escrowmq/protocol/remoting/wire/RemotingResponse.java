@@ -1,7 +1,5 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
-import io.escrowmq.protocol.remoting.wire.JsonWriter;
-import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.storage.FileRange;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     encoded
  * @param closesConnection whether the connection is closed after this response
  */
-record RemotingResponse(
+public record RemotingResponse(
     int code,
     @Nullable String remark,
     Map<String, String> fields,
@@ -31,7 +29,7 @@ record RemotingResponse(
     Runnable release,
     boolean closesConnection) {
 
-  RemotingResponse(
+  public RemotingResponse(
       int code,
       @Nullable String remark,
       Map<String, String> fields,
@@ -41,19 +39,19 @@ record RemotingResponse(
   }
 
   /** Creates a response without a body. */
-  RemotingResponse(int code, @Nullable String remark, Map<String, String> fields) {
+  public RemotingResponse(int code, @Nullable String remark, Map<String, String> fields) {
     this(code, remark, fields, List.of(), RemotingResponse::noRelease);
   }
 
-  static RemotingResponse success() {
+  public static RemotingResponse success() {
     return success(Map.of());
   }
 
-  static RemotingResponse success(Map<String, String> fields) {
+  public static RemotingResponse success(Map<String, String> fields) {
     return new RemotingResponse(ResponseCodes.SUCCESS, null, fields);
   }
 
-  static RemotingResponse success(Map<String, String> fields, byte[] body) {
+  public static RemotingResponse success(Map<String, String> fields, byte[] body) {
     return new RemotingResponse(
         ResponseCodes.SUCCESS,
         null,
@@ -63,15 +61,15 @@ record RemotingResponse(
   }
 
   /** Returns a success response whose body is the given value, serialized by {@link JsonWriter}. */
-  static RemotingResponse json(Object body) {
+  public static RemotingResponse json(Object body) {
     return json(Map.of(), body);
   }
 
-  static RemotingResponse json(Map<String, String> fields, Object body) {
+  public static RemotingResponse json(Map<String, String> fields, Object body) {
     return success(fields, JsonWriter.bytes(body));
   }
 
-  static RemotingResponse error(int code, @Nullable String remark) {
+  public static RemotingResponse error(int code, @Nullable String remark) {
     return new RemotingResponse(code, remark, Map.of());
   }
 
@@ -79,10 +77,10 @@ record RemotingResponse(
    * Returns a copy that closes the connection once sent, so that the client sends its next request
    * to another server.
    */
-  RemotingResponse thenClose() {
+  public RemotingResponse thenClose() {
     return new RemotingResponse(code, remark, fields, body, fileRanges, release, true);
   }
 
   /** The release action for bodies that need no release. */
-  static void noRelease() {}
+  public static void noRelease() {}
 }

@@ -1,9 +1,11 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.admin;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.routes.TopicRouteHandler;
+import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerIdentity;

@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
 import io.escrowmq.spi.protocol.ClientSoftware;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * odd number and its snapshot has the preceding even number (source: Apache RocketMQ 5.5.0, {@code
  * MQVersion}).
  */
-final class ClientVersions {
+public final class ClientVersions {
 
   private static final int FIRST = 212;
   private static final int FIRST_MAJOR = 4;
@@ -22,7 +22,7 @@ final class ClientVersions {
    * Returns the release name, for example {@code 5.5.0} for 513. Returns {@code unknown} for 0, and
    * the number itself for releases before 4.0.0.
    */
-  static String nameOf(int number) {
+  public static String nameOf(int number) {
     if (number < FIRST) {
       return number <= 0 ? ClientSoftware.UNKNOWN : Integer.toString(number);
     }
@@ -32,7 +32,7 @@ final class ClientVersions {
   }
 
   /** Returns the number of a release from 4.0.0 to 5.9.9; empty for any other name. */
-  static Optional<Integer> numberOf(String name) {
+  public static Optional<Integer> numberOf(String name) {
     return Optional.of(RELEASE.matcher(name))
         .filter(Matcher::matches)
         .map(it -> Integer.parseInt(it.group(1) + it.group(2) + it.group(3)) - 100 * FIRST_MAJOR)
