@@ -6,6 +6,8 @@ import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.format.LogChunkCodec;
+import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.MemberList;
+import io.escrowmq.storage.raft.members.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

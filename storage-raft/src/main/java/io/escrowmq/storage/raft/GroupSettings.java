@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.storage.raft.members.MemberList;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.escrowmq.spi.storage.ShardLeases;
+import io.escrowmq.storage.raft.members.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,16 @@ import io.escrowmq.spi.storage.ShardReplicas.Replica;
 import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
-import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.members.MemberAddresses;
+import io.escrowmq.storage.raft.members.MemberCall;
+import io.escrowmq.storage.raft.members.MemberCall.History;
+import io.escrowmq.storage.raft.members.MemberList;
+import io.escrowmq.storage.raft.members.MemberState;
+import io.escrowmq.storage.raft.members.MemberTransport;
+import io.escrowmq.storage.raft.members.PeerSettingsCheck;
+import io.escrowmq.storage.raft.members.ReplicaReport;
+import io.escrowmq.storage.raft.members.WitnessWarnings;
 import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -218,7 +226,7 @@ final class MembershipManager implements StoreMembers {
   }
 
   private static Endpoint address(String text) {
-    Endpoint address = RaftOptions.endpoint(text);
+    Endpoint address = MemberAddresses.endpoint(text);
     if (address == null) {
       throw StorageException.refused(
           "'" + text + "' is not a valid member address",
@@ -364,8 +372,8 @@ final class MembershipManager implements StoreMembers {
      * Throws if the server cannot become a member.
      */
     MemberState check(Endpoint added, MemberList.VersionedList members, MemberState own) {
-      if (RaftOptions.isLoopback(added)
-          != members.members().stream().allMatch(RaftOptions::isLoopback)) {
+      if (MemberAddresses.isLoopback(added)
+          != members.members().stream().allMatch(MemberAddresses::isLoopback)) {
         throw StorageException.refused(
             "loopback and non-loopback member addresses cannot be mixed: "
                 + members.names()

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.storage.raft.members.MemberState;
 import org.jspecify.annotations.Nullable;
 
 /**

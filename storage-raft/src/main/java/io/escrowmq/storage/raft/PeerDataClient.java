@@ -3,6 +3,8 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.MemberCall;
+import io.escrowmq.storage.raft.members.MemberTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

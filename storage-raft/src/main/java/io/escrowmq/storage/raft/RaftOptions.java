@@ -6,8 +6,7 @@ import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.raft.library.MemberTls;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.escrowmq.storage.raft.members.MemberAddresses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed settings of the Raft engine, which the {@link StorageOption} constants document, and
@@ -177,7 +175,7 @@ record RaftOptions(
     if (reader.flag(WITNESS)) {
       reader.refuse(WITNESS.key(), "must be false on a standby, which has a store and no vote");
     }
-    Endpoint self = endpoint(reader.text(SELF));
+    Endpoint self = MemberAddresses.endpoint(reader.text(SELF));
     if (self == null || members.contains(self)) {
       reader.refuse(SELF.key(), "must be this standby's own host:port, which is not in members");
       return new Endpoint("none", 0);
@@ -220,7 +218,7 @@ record RaftOptions(
   private static List<Endpoint> members(OptionReader reader) {
     List<Endpoint> members = new ArrayList<>();
     for (String part : reader.text(MEMBERS).split(",", -1)) {
-      Endpoint member = endpoint(part.strip());
+      Endpoint member = MemberAddresses.endpoint(part.strip());
       if (member == null || members.contains(member)) {
         reader.refuse(
             MEMBERS.key(), "must be a list of distinct addresses: host:port,host:port,host:port");
@@ -268,7 +266,7 @@ record RaftOptions(
     String key = reader.text(KEY);
     String authority = reader.text(AUTHORITY);
     if (certificate.isEmpty() && key.isEmpty() && authority.isEmpty()) {
-      if (!members.stream().allMatch(RaftOptions::isLoopback)) {
+      if (!members.stream().allMatch(MemberAddresses::isLoopback)) {
         reader.refuse(
             CERTIFICATE.key(),
             "is missing, and so are tls-key and tls-authority: members on several machines"
@@ -281,40 +279,6 @@ record RaftOptions(
     } catch (IllegalArgumentException e) {
       reader.refuse(CERTIFICATE.key(), "with tls-key and tls-authority " + e.getMessage());
       return Optional.empty();
-    }
-  }
-
-  /** Whether the address resolves to a loopback address. */
-  static boolean isLoopback(Endpoint member) {
-    try {
-      return InetAddress.getByName(member.getIp()).isLoopbackAddress();
-    } catch (UnknownHostException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Whether the address is literally a loopback address or {@code localhost}, so that the operator
-   * clearly meant this machine only.
-   */
-  static boolean isWrittenAsLocal(Endpoint member) {
-    try {
-      return InetAddress.ofLiteral(member.getIp()).isLoopbackAddress();
-    } catch (IllegalArgumentException e) {
-      return member.getIp().equalsIgnoreCase("localhost"); // a host name
-    }
-  }
-
-  /** Parses {@code host:port}, or returns null if the text is not a valid address. */
-  static @Nullable Endpoint endpoint(String text) {
-    int colon = text.lastIndexOf(':');
-    try {
-      int port = Integer.parseInt(text.substring(colon + 1));
-      return colon > 0 && port > 0 && port < 65535
-          ? new Endpoint(text.substring(0, colon), port)
-          : null;
-    } catch (NumberFormatException e) {
-      return null;
     }
   }
 }

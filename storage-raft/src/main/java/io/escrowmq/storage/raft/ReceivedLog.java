@@ -8,8 +8,10 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
+import io.escrowmq.storage.raft.format.LogChunkCodec;
 import io.escrowmq.storage.raft.library.EntryLogStorage;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
+import io.escrowmq.storage.raft.members.MemberList;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 

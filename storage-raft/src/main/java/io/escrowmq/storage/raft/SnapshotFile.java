@@ -6,6 +6,7 @@ import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.raft.library.AtomicFileWriter;
+import io.escrowmq.storage.raft.members.MemberList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

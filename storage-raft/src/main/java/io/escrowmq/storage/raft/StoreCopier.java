@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.raft.CatchUpSource.CopyList;
 import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

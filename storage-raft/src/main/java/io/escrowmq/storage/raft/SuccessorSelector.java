@@ -2,6 +2,8 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.LeaderFitnessReport;
+import io.escrowmq.storage.raft.members.MemberState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the voters of a shard's Raft group. The leader keeps them in line with the {@link
+ * Manages the voters of a shard's Raft group. The leader keeps them in line with the {@code
  * MemberList}: it adds a listed member that has a copy of the log and asks to join, and removes
  * voters that are no longer listed. Thread-safe.
  */

@@ -9,6 +9,8 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
+import io.escrowmq.storage.raft.members.MemberState;
+import io.escrowmq.storage.raft.members.MemberTransport;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -9,8 +9,8 @@
  * CatchUpFetcher} fetches the data that JRaft can no longer supply. {@link StoreBootstrapper}
  * bootstraps a group from the data of a single server or a backup, which {@link RaftShardFiles} put
  * in place. {@link WitnessMember} is a voter without a store, which serves as the third member next
- * to two members with stores. {@link MemberTransport} is a server's single port: every peer must
- * authenticate as a member, and no peer-named class is deserialized.
+ * to two members with stores. {@link MemberTransport} in the package {@code members} is a server's
+ * single port: every peer must authenticate as a member, and no peer-named class is deserialized.
  *
  * <p>The content of the chunks, and how a store applies them, is defined in {@code
  * io.escrowmq.storage.commitlog.replica}.

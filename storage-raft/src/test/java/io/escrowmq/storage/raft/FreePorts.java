@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds free ports in advance, because members must know each other's ports before they listen. */
-final class FreePorts {
+public final class FreePorts {
 
   private FreePorts() {}
 
   /** Addresses of this machine that nobody listens at now. */
-  static List<Endpoint> find(int count) {
+  public static List<Endpoint> find(int count) {
     List<ServerSocket> sockets = new ArrayList<>();
     List<Endpoint> found = new ArrayList<>();
     try {

@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Signs certificates for members, in files as operators have them. */
-final class TestAuthority {
+public final class TestAuthority {
 
   private final X509Bundle root;
   private final Path folder;
 
-  TestAuthority(Path folder, String name) throws Exception {
+  public TestAuthority(Path folder, String name) throws Exception {
     this.folder = Files.createDirectories(folder.resolve(name));
     this.root =
         new CertificateBuilder()
@@ -23,25 +23,25 @@ final class TestAuthority {
     Files.writeString(authority(), root.getCertificatePEM());
   }
 
-  Path authority() {
+  public Path authority() {
     return folder.resolve("authority.pem");
   }
 
-  Path certificate(String member) {
+  public Path certificate(String member) {
     return folder.resolve(member + ".pem");
   }
 
-  Path key(String member) {
+  public Path key(String member) {
     return folder.resolve(member + ".key");
   }
 
   /** Returns the TLS credentials of a member with a new certificate. */
-  MemberTls member(String name) throws Exception {
+  public MemberTls member(String name) throws Exception {
     return member(name, authority());
   }
 
   /** Returns the TLS credentials of a member that trusts another authority. */
-  MemberTls member(String name, Path believes) throws Exception {
+  public MemberTls member(String name, Path believes) throws Exception {
     sign(name);
     return MemberTls.read(certificate(name), key(name), believes);
   }

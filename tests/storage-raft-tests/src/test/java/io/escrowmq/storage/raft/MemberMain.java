@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.MemberList;
+import io.escrowmq.storage.raft.members.MemberTransport;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.copy.CopyListener;
 import io.escrowmq.spi.storage.copy.StoreComparison;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.format.LogChunkCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.format.LogChunkCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

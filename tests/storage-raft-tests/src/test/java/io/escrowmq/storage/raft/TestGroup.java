@@ -14,6 +14,8 @@ import io.escrowmq.spi.storage.copy.CopyFailure;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
 import io.escrowmq.storage.raft.library.MemberTls;
+import io.escrowmq.storage.raft.members.MemberList;
+import io.escrowmq.storage.raft.members.MemberTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

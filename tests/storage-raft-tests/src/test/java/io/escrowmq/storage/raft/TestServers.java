@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.raft.library.FolderTree;
+import io.escrowmq.storage.raft.members.MemberState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

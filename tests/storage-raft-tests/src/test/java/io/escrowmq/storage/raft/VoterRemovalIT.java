@@ -2,6 +2,8 @@ package io.escrowmq.storage.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.storage.raft.members.MemberCall;
+import io.escrowmq.storage.raft.members.MemberList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,11 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.FreePorts;
 import io.escrowmq.storage.raft.library.MemberSecret;
 import java.io.IOException;
 import java.nio.file.Files;

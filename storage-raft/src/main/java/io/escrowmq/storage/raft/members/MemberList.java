@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * witness (a voter without a store), because that is configured only on the witness itself. The
  * list and the witness are persisted in files. Thread-safe.
  */
-final class MemberList {
+public final class MemberList {
 
   private static final Logger log = LoggerFactory.getLogger(MemberList.class);
 
@@ -39,7 +39,7 @@ final class MemberList {
   private volatile String witness = "";
 
   /** Creates a list that is not persisted. */
-  MemberList(List<Endpoint> members) {
+  public MemberList(List<Endpoint> members) {
     this(members, Optional.empty());
   }
 
@@ -52,7 +52,7 @@ final class MemberList {
   }
 
   /** Loads the list that an earlier run stored in the file, or else uses the configured list. */
-  static MemberList open(List<Endpoint> configured, Path file) {
+  public static MemberList open(List<Endpoint> configured, Path file) {
     MemberList list = new MemberList(configured, Optional.of(file));
     if (Files.exists(file)) {
       try {
@@ -80,40 +80,40 @@ final class MemberList {
    * A version of the member list, valid until there is a newer one. Version 0 is the list in the
    * member's settings. Standbys replicate the store, but are not among the voting members.
    */
-  record VersionedList(long version, List<Endpoint> members, List<Endpoint> standbys) {
+  public record VersionedList(long version, List<Endpoint> members, List<Endpoint> standbys) {
 
     /**
      * The placeholder for a member of an earlier release, whose heartbeats contain no member list.
      */
-    static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
+    public static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
     private static final String STANDBY_SUFFIX = "/standby";
 
-    VersionedList {
+    public VersionedList {
       members = List.copyOf(members);
       standbys = List.copyOf(standbys);
     }
 
-    VersionedList(long version, List<Endpoint> members) {
+    public VersionedList(long version, List<Endpoint> members) {
       this(version, members, List.of());
     }
 
     /** Returns the members, followed by the standbys. */
-    List<Endpoint> all() {
+    public List<Endpoint> all() {
       return Stream.concat(members.stream(), standbys.stream()).toList();
     }
 
-    VersionedList withMembers(List<Endpoint> next) {
+    public VersionedList withMembers(List<Endpoint> next) {
       return new VersionedList(version + 1, next, standbys);
     }
 
-    VersionedList withStandbys(List<Endpoint> next) {
+    public VersionedList withStandbys(List<Endpoint> next) {
       return new VersionedList(version + 1, members, next);
     }
 
     /** Formats the list as {@code version host:port,host:port/standby}. */
-    String text() {
+    public String text() {
       return version
           + " "
           + names()
@@ -121,18 +121,18 @@ final class MemberList {
     }
 
     /** Formats the members as in the settings. */
-    String names() {
+    public String names() {
       return members.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
 
-    static VersionedList parse(String text) throws IOException {
+    public static VersionedList parse(String text) throws IOException {
       int space = text.indexOf(' ');
       List<Endpoint> members = new ArrayList<>();
       List<Endpoint> standbys = new ArrayList<>();
       try {
         long version = Long.parseLong(text.substring(0, Math.max(0, space)));
         for (String part : text.substring(space + 1).split(",", -1)) {
-          Endpoint member = RaftOptions.endpoint(part.replace(STANDBY_SUFFIX, ""));
+          Endpoint member = MemberAddresses.endpoint(part.replace(STANDBY_SUFFIX, ""));
           if (member != null) {
             (part.endsWith(STANDBY_SUFFIX) ? standbys : members).add(member);
           }
@@ -144,13 +144,13 @@ final class MemberList {
     }
 
     /** Encodes the list as a Raft log entry: the magic "EML" and version 1, then the text. */
-    ByteBuffer entry() {
+    public ByteBuffer entry() {
       byte[] text = text().getBytes(StandardCharsets.UTF_8);
       return ByteBuffer.allocate(Integer.BYTES + text.length).putInt(MAGIC).put(text).flip();
     }
 
     /** Decodes the list from a Raft log entry, or returns null if the entry is of another type. */
-    static @Nullable VersionedList ofEntry(ByteBuffer entry) {
+    public static @Nullable VersionedList ofEntry(ByteBuffer entry) {
       ByteBuffer in = entry.slice();
       if (in.remaining() < Integer.BYTES || in.getInt() != MAGIC) {
         return null;
@@ -163,36 +163,36 @@ final class MemberList {
     }
   }
 
-  VersionedList current() {
+  public VersionedList current() {
     return current;
   }
 
   /** Returns the format of the log that these members have agreed on. */
-  ClusterFormat format() {
+  public ClusterFormat format() {
     return format;
   }
 
-  boolean includes(Endpoint member) {
+  public boolean includes(Endpoint member) {
     return current.members().contains(member);
   }
 
-  boolean isStandby(Endpoint server) {
+  public boolean isStandby(Endpoint server) {
     return current.standbys().contains(server);
   }
 
   /** Whether the server is a voting member or a standby. */
-  boolean replicatesTo(Endpoint server) {
+  public boolean replicatesTo(Endpoint server) {
     return includes(server) || isStandby(server);
   }
 
   /** Returns the members that have a store, in list order. */
-  List<Endpoint> stores() {
+  public List<Endpoint> stores() {
     String known = witness;
     return current.members().stream().filter(member -> !member.toString().equals(known)).toList();
   }
 
   /** Returns the witness, if a member has reported itself as one. */
-  Optional<Endpoint> witness() {
+  public Optional<Endpoint> witness() {
     String known = witness;
     return current.members().stream().filter(member -> member.toString().equals(known)).findFirst();
   }
@@ -201,7 +201,7 @@ final class MemberList {
    * Records whether a member reports itself as a witness. A second witness is ignored while the
    * first is a member; the second witness detects the conflict itself and stays outside the group.
    */
-  void recordWitnessFlag(String member, boolean isWitness) {
+  public void recordWitnessFlag(String member, boolean isWitness) {
     boolean changed = isWitness ? witness().isEmpty() : member.equals(witness);
     if (changed) {
       setWitness(isWitness ? member : "");
@@ -219,12 +219,12 @@ final class MemberList {
   }
 
   /** Registers a listener for changes of the list. The listener must not block. */
-  void onChange(Runnable listener) {
+  public void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
   /** Adopts a list if it is newer than the current list. */
-  void offer(VersionedList next) {
+  public void offer(VersionedList next) {
     if (next.version() > current.version() && adopt(next)) {
       listeners.forEach(Runnable::run);
     }

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.Bytes;
@@ -15,7 +15,8 @@ import java.util.Optional;
  * Reads a shard's tables from the members that have stores, so that a witness can serve topic
  * routes like any other server. Blocks for responses.
  */
-record RemoteTables(int shard, MemberList members, MemberTransport transport) implements Tables {
+public record RemoteTables(int shard, MemberList members, MemberTransport transport)
+    implements Tables {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 

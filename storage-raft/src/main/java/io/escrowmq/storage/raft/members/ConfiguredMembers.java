@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Compares the configured members with the member list that was committed through Raft, which takes
  * precedence. Thread-safe.
  */
-final class ConfiguredMembers {
+public final class ConfiguredMembers {
 
   private static final Logger log = LoggerFactory.getLogger(ConfiguredMembers.class);
 
@@ -29,7 +29,7 @@ final class ConfiguredMembers {
   private long comparedVersion;
 
   /** The configured members are used for the first start and to discover the other members. */
-  ConfiguredMembers(List<Endpoint> configured, Endpoint self, MemberList list) {
+  public ConfiguredMembers(List<Endpoint> configured, Endpoint self, MemberList list) {
     this.configured = configured;
     this.self = self;
     this.list = list;
@@ -40,7 +40,7 @@ final class ConfiguredMembers {
    * with a member list. The server may have lost its disk after other members were added, and must
    * then not start an empty store alongside theirs.
    */
-  void awaitOthers() {
+  public void awaitOthers() {
     CountDownLatch listChanged = new CountDownLatch(1);
     list.onChange(listChanged::countDown);
     if (list.current().version() == 0 && configured.size() == 1) {
@@ -56,7 +56,7 @@ final class ConfiguredMembers {
    * Logs a warning if the configured members differ from the committed member list. Each version of
    * the list is compared only once.
    */
-  synchronized void compare() {
+  public synchronized void compare() {
     MemberList.VersionedList now = list.current();
     if (now.version() == comparedVersion) {
       return;

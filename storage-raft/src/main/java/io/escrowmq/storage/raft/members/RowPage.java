@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -14,19 +14,19 @@ import java.util.Optional;
  * A page of a shard's table rows in key order, for another member. {@code more} is true if some
  * rows did not fit.
  */
-record RowPage(List<TableRow> rows, boolean more) {
+public record RowPage(List<TableRow> rows, boolean more) {
 
   /** A page ends with the row that reaches this size. */
   private static final int TARGET_BYTES = 2 << 20;
 
   private static final int MAX_ROWS = 10_000;
 
-  RowPage {
+  public RowPage {
     rows = List.copyOf(rows);
   }
 
   /** Builds the response of a member with a store. */
-  static RowPage of(Tables tables, MemberCall.ReadRows call) {
+  public static RowPage of(Tables tables, MemberCall.ReadRows call) {
     Optional<Bytes> after =
         call.after().equals(Bytes.EMPTY) ? Optional.empty() : Optional.of(call.after());
     int limit = Math.clamp(call.limit(), 0, MAX_ROWS);
@@ -44,7 +44,7 @@ record RowPage(List<TableRow> rows, boolean more) {
   }
 
   /** Returns a page with the table names as keys. */
-  static RowPage ofNames(Tables tables) {
+  public static RowPage ofNames(Tables tables) {
     return new RowPage(
         tables.names().stream()
             .map(name -> new TableRow(Bytes.utf8(name), Bytes.EMPTY, 1))
@@ -52,7 +52,7 @@ record RowPage(List<TableRow> rows, boolean more) {
         false);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     ByteWriter out = new ByteWriter().bool(more).int32(rows.size());
     for (TableRow row : rows) {
       out.bytes32(row.key().toArray()).bytes32(row.value().toArray()).int64(row.version());
@@ -60,7 +60,7 @@ record RowPage(List<TableRow> rows, boolean more) {
     return out.toArray();
   }
 
-  static RowPage decode(byte[] bytes) throws IOException {
+  public static RowPage decode(byte[] bytes) throws IOException {
     return MemberCall.decode(bytes, RowPage::read);
   }
 

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
@@ -20,7 +20,8 @@ import java.util.function.Supplier;
  * Detects two misconfigurations: another server claims this member's address, so that both would
  * vote as this member; or another server has a different shard count or member list.
  */
-record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<MemberState> own) {
+public record PeerSettingsCheck(
+    MemberTransport transport, MemberList list, Supplier<MemberState> own) {
 
   /**
    * The timeout of a query, which is long enough for a running server. Servers that are not running
@@ -35,7 +36,7 @@ record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<Me
    * Queries all members before this member participates. Throws if one of them contradicts this
    * server's settings.
    */
-  void check(Consumer<MemberState> heard) {
+  public void check(Consumer<MemberState> heard) {
     for (PeerResponse peerResponse : queryMembers()) {
       Optional<Warning> wrong =
           duplicateAddress(peerResponse).or(() -> difference(own.get(), peerResponse.state()));
@@ -92,7 +93,7 @@ record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<Me
    * Returns the configuration conflicts between this member, whose state comes first, and the other
    * members.
    */
-  static List<Warning> warnings(List<MemberState> states) {
+  public static List<Warning> warnings(List<MemberState> states) {
     return states.stream()
         .skip(1)
         .flatMap(other -> difference(states.getFirst(), other).stream())

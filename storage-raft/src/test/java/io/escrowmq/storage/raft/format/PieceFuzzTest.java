@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.format;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.StorageException;

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -13,10 +13,10 @@ import java.util.Optional;
  * messages, if any; whether it has rejected none in the last five minutes ({@code steady}); and its
  * typical sync time, or 0 if unknown.
  */
-record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
+public record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
 
   /** No problem is known. */
-  static final LeaderFitnessReport GOOD = new LeaderFitnessReport("", true, 0);
+  public static final LeaderFitnessReport GOOD = new LeaderFitnessReport("", true, 0);
 
   private static final int MAX_REASON_LENGTH = 300;
 
@@ -25,11 +25,11 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
 
   private static final int SLOWDOWN_FACTOR = 4;
 
-  LeaderFitnessReport {
+  public LeaderFitnessReport {
     refusalReason = refusalReason.substring(0, Math.min(refusalReason.length(), MAX_REASON_LENGTH));
   }
 
-  boolean acceptsMessages() {
+  public boolean acceptsMessages() {
     return refusalReason.isEmpty();
   }
 
@@ -37,7 +37,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
    * Whether another member could be a fitter leader, because this member rejects messages or has
    * slow syncs.
    */
-  boolean mayBeWorse() {
+  public boolean mayBeWorse() {
     return !acceptsMessages() || syncMs > SLOW_MS;
   }
 
@@ -45,7 +45,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
    * Whether {@code other} accepts messages, while this member either rejects them or has slow syncs
    * that take over four times as long as those of {@code other}.
    */
-  boolean isWorseThan(LeaderFitnessReport other) {
+  public boolean isWorseThan(LeaderFitnessReport other) {
     return other.acceptsMessages()
         && (!acceptsMessages()
             || (syncMs > SLOW_MS && other.syncMs > 0 && syncMs > SLOWDOWN_FACTOR * other.syncMs));
@@ -56,7 +56,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
    * soon: this member has accepted messages for five minutes, and its syncs are not slow, or take
    * at most twice as long as those of {@code other}.
    */
-  boolean isSteadilyAsGoodAs(LeaderFitnessReport other) {
+  public boolean isSteadilyAsGoodAs(LeaderFitnessReport other) {
     return acceptsMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
   }
 
@@ -64,7 +64,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
    * Returns 0 if the member steadily accepts messages, 1 if it accepts them but recently did not,
    * and 2 if it rejects them.
    */
-  int rank() {
+  public int rank() {
     return acceptsMessages() ? steady ? 0 : 1 : 2;
   }
 
@@ -81,7 +81,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
    * not count as steady, so that a shard does not flap between members. One thread updates the
    * fitness, and any thread may read it.
    */
-  static final class Monitor {
+  public static final class Monitor {
 
     private static final Duration STEADY_AFTER = Duration.ofMinutes(5);
 
@@ -91,13 +91,13 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
     private long refusedNanos;
     private volatile LeaderFitnessReport current = LeaderFitnessReport.GOOD;
 
-    Monitor(SyncLatencyTracker syncs, TimeSource clock) {
+    public Monitor(SyncLatencyTracker syncs, TimeSource clock) {
       this.syncs = syncs;
       this.clock = clock;
     }
 
     /** Updates the fitness. The argument is the reason why the member rejects messages, if any. */
-    void update(Optional<? extends StorageException> reason) {
+    public void update(Optional<? extends StorageException> reason) {
       if (reason.isPresent()) {
         hasRefused = true;
         refusedNanos = clock.nanos();
@@ -107,7 +107,7 @@ record LeaderFitnessReport(String refusalReason, boolean steady, int syncMs) {
       current = new LeaderFitnessReport(refuses, steady, syncs.typicalMs());
     }
 
-    LeaderFitnessReport current() {
+    public LeaderFitnessReport current() {
       return current;
     }
   }

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * Reports each shard's replicas from the last states of the reachable members. The leader's view
  * takes precedence.
  */
-record ReplicaReport(
+public record ReplicaReport(
     List<Endpoint> members,
     List<Endpoint> standbys,
     Optional<Endpoint> witness,
@@ -28,7 +28,7 @@ record ReplicaReport(
   /** A member that reports itself as a shard's leader. */
   private record Leader(String member, MemberState.LedShard shard) {}
 
-  static ReplicaReport of(MemberList list, List<MemberState> states) {
+  public static ReplicaReport of(MemberList list, List<MemberState> states) {
     return new ReplicaReport(
         list.current().all(),
         list.current().standbys(),
@@ -38,12 +38,12 @@ record ReplicaReport(
                 Collectors.toMap(MemberState::member, Function.identity(), (_, newer) -> newer)));
   }
 
-  List<ShardReplicas> shards(int count) {
+  public List<ShardReplicas> shards(int count) {
     return IntStream.range(0, count).mapToObj(this::shard).toList();
   }
 
   /** Returns the other members, including removed members that still lead or vote in a shard. */
-  Set<String> membersExcept(Endpoint self) {
+  public Set<String> membersExcept(Endpoint self) {
     Set<String> all = new LinkedHashSet<>();
     members.forEach(member -> all.add(member.toString()));
     for (MemberState state : states.values()) {
@@ -54,7 +54,7 @@ record ReplicaReport(
   }
 
   /** Returns the reported formats by member. */
-  Map<String, FormatReport> formats() {
+  public Map<String, FormatReport> formats() {
     return states.values().stream()
         .collect(Collectors.toMap(MemberState::member, MemberState::format));
   }

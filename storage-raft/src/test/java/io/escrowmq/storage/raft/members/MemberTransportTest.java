@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,8 @@ import com.alipay.remoting.exception.DeserializationException;
 import com.alipay.remoting.serialization.SerializerManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.raft.FreePorts;
+import io.escrowmq.storage.raft.TestAuthority;
 import io.escrowmq.storage.raft.library.MemberTls;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -12,7 +12,7 @@ import java.util.List;
  * while the server is starting or stopping, and {@code ledShards} is empty for members of a release
  * that does not report it.
  */
-record MemberState(
+public record MemberState(
     String member,
     ServerState server,
     List<ShardStatus> shards,
@@ -23,7 +23,7 @@ record MemberState(
   private static final int MAX_SHARDS = 1024;
   private static final int MAX_MEMBERS = 64;
 
-  MemberState {
+  public MemberState {
     shards = List.copyOf(shards);
     ledShards = List.copyOf(ledShards);
   }
@@ -32,7 +32,7 @@ record MemberState(
    * A member's status in one shard. The epoch is 0 unless the member's server has acquired the
    * shard, and the address is empty unless clients can reach the shard there.
    */
-  record ShardStatus(
+  public record ShardStatus(
       int shard,
       long epoch,
       String address,
@@ -41,7 +41,7 @@ record MemberState(
       LeaderFitnessReport fitness) {
 
     /** Creates the status of a member with a store. */
-    ShardStatus(int shard, long epoch, String address, long end) {
+    public ShardStatus(int shard, long epoch, String address, long end) {
       this(shard, epoch, address, end, ReplicaKind.STORE, LeaderFitnessReport.GOOD);
     }
 
@@ -55,7 +55,7 @@ record MemberState(
   }
 
   /** The data that a member keeps of a shard. */
-  enum ReplicaKind {
+  public enum ReplicaKind {
     /** The complete store. */
     STORE(0),
     /**
@@ -85,13 +85,13 @@ record MemberState(
   }
 
   /** Whether the member is a witness, which has no store. */
-  boolean isWitness() {
+  public boolean isWitness() {
     return shards.stream().anyMatch(shard -> shard.replicaKind() != ReplicaKind.STORE);
   }
 
   /** A shard that this member leads in the given epoch. */
-  record LedShard(int shard, long epoch, List<Follower> followers) {
-    LedShard {
+  public record LedShard(int shard, long epoch, List<Follower> followers) {
+    public LedShard {
       followers = List.copyOf(followers);
     }
   }
@@ -100,16 +100,16 @@ record MemberState(
    * A leader's view of another member. {@code behindBytes} is -1 if that member has not reported to
    * this leader. {@code behindMs} is how long the member has been lagging or unreachable.
    */
-  record Follower(
+  public record Follower(
       String member, boolean votes, boolean connected, long behindBytes, long behindMs) {}
 
   /** Returns this state with the server marked as not accepting shards. */
-  MemberState withoutShards() {
+  public MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
     return new MemberState(member, drained, shards, ledShards, members, format);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     ByteWriter out = new ByteWriter(256);
     out.modifiedUtf8(member).modifiedUtf8(server.name()).modifiedUtf8(server.address());
     out.modifiedUtf8(server.http()).bool(server.takesShards()).int16(shards.size());

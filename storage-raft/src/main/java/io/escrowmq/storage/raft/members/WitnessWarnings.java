@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import io.escrowmq.spi.storage.StoreMembers.Warning;
 import java.util.List;
@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The warnings for operators about the witness, based on the members' last reports. */
-record WitnessWarnings(MemberList list, List<MemberState> states) {
+public record WitnessWarnings(MemberList list, List<MemberState> states) {
 
-  List<Warning> all() {
+  public List<Warning> all() {
     return states.stream()
         .filter(MemberState::isWitness)
         .flatMap(state -> Stream.concat(gap(state), second(state)))

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -7,7 +7,7 @@ import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 
 /** The requests that members send to each other in addition to JRaft's protocol. */
-sealed interface MemberCall {
+public sealed interface MemberCall {
 
   /** A heartbeat with the caller's state. The response is the receiver's state. */
   record Heartbeat(MemberState state) implements MemberCall {}
@@ -151,7 +151,7 @@ sealed interface MemberCall {
    */
   record History(boolean entries, boolean ready, boolean witness) {
 
-    byte[] encode() {
+    public byte[] encode() {
       return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }
 

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.members;
 
 import com.alipay.remoting.config.BoltServerOption;
 import com.alipay.sofa.jraft.NodeManager;
@@ -16,7 +16,6 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.library.CallMessage;
 import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
 import io.escrowmq.storage.raft.library.JvmSignalGuard;
@@ -26,6 +25,7 @@ import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberTls;
 import io.escrowmq.storage.raft.library.RequestBufferPool;
 import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
+import io.escrowmq.storage.raft.members.MemberCall.History;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * the other members. No request is read from a connection until the peer has authenticated as a
  * member. JRaft's administrative commands are not served. Thread-safe.
  */
-final class MemberTransport implements AutoCloseable {
+public final class MemberTransport implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(MemberTransport.class);
   private static final int CONNECT_TIMEOUT_MS = 500;
@@ -68,7 +68,7 @@ final class MemberTransport implements AutoCloseable {
 
   /** Handles the requests of other members. May block. */
   @FunctionalInterface
-  interface CallHandler {
+  public interface CallHandler {
     byte[] handle(MemberCall call) throws IOException;
   }
 
@@ -76,7 +76,7 @@ final class MemberTransport implements AutoCloseable {
    * Creates a transport that can send requests immediately, and serves requests after {@link
    * #listen}. {@code authentication} is empty only in tests.
    */
-  MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
+  public MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
     this.self = self;
     this.authentication = authentication.map(MemberAuthentication.class::cast);
     boolean _ = JvmSignalGuard.preserveHandler();
@@ -87,7 +87,7 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /** Opens the port, with retries because a server that has just stopped may still hold it. */
-  void listen(CallHandler callHandler) {
+  public void listen(CallHandler callHandler) {
     for (int attempt = 1; server == null; attempt++) {
       BoltRpcServer next = new BoltRpcServer(listener());
       next.getServer()
@@ -113,12 +113,12 @@ final class MemberTransport implements AutoCloseable {
     NodeManager.getInstance().addAddress(self);
   }
 
-  Endpoint self() {
+  public Endpoint self() {
     return self;
   }
 
   /** Returns the options for a node that uses these connections. */
-  MemberOptions nodeOptions() {
+  public MemberOptions nodeOptions() {
     MemberOptions options = new MemberOptions(authentication);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
     return options;
@@ -128,7 +128,7 @@ final class MemberTransport implements AutoCloseable {
    * Sends a request to another member. Blocks. Throws if the member does not respond in time or
    * reports an error.
    */
-  byte[] request(Endpoint member, MemberCall call, Duration timeout) throws IOException {
+  public byte[] request(Endpoint member, MemberCall call, Duration timeout) throws IOException {
     Object response;
     try {
       response = client.invokeSync(member, new CallMessage(call.encode()), timeout.toMillis());
@@ -150,12 +150,13 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /** Sends this member's state to another member, and returns the other member's state. Blocks. */
-  MemberState heartbeat(Endpoint member, MemberState own, Duration timeout) throws IOException {
+  public MemberState heartbeat(Endpoint member, MemberState own, Duration timeout)
+      throws IOException {
     return MemberState.decode(request(member, new MemberCall.Heartbeat(own), timeout));
   }
 
   /** Asks a member whether it has or ever had Raft entries of the shard. Blocks. */
-  History history(Endpoint member, int shard, Duration timeout) throws IOException {
+  public History history(Endpoint member, int shard, Duration timeout) throws IOException {
     return History.decode(request(member, new MemberCall.GetHistory(shard), timeout));
   }
 
@@ -195,9 +196,9 @@ final class MemberTransport implements AutoCloseable {
    * as {@code /etc/hosts} on many machines arranges: that member listens on all interfaces.
    */
   private com.alipay.remoting.rpc.RpcServer listener() {
-    return RaftOptions.isLoopback(self)
+    return MemberAddresses.isLoopback(self)
             && (authentication.filter(MemberTls.class::isInstance).isEmpty()
-                || RaftOptions.isWrittenAsLocal(self))
+                || MemberAddresses.isWrittenAsLocal(self))
         ? new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true)
         : new com.alipay.remoting.rpc.RpcServer(self.getPort(), true);
   }

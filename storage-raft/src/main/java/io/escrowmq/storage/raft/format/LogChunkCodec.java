@@ -1,4 +1,4 @@
-package io.escrowmq.storage.raft;
+package io.escrowmq.storage.raft.format;
 
 import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.StorageException;
@@ -23,7 +23,7 @@ import java.util.List;
  * 40      steps: 1, length (4), frames; or 2, base (8), capacity (8)
  * </pre>
  */
-final class LogChunkCodec {
+public final class LogChunkCodec {
 
   /** The size of the header that precedes the first step. */
   static final int HEADER_BYTES = 40;
@@ -39,7 +39,7 @@ final class LogChunkCodec {
   private LogChunkCodec() {}
 
   /** Encodes the chunk into a new heap buffer of exactly the encoded size. */
-  static ByteBuffer encode(LogChunk chunk) {
+  public static ByteBuffer encode(LogChunk chunk) {
     int size = HEADER_BYTES;
     for (Step step : chunk.steps()) {
       size +=
@@ -67,7 +67,7 @@ final class LogChunkCodec {
    * Decodes the chunk that fills the buffer. The chunk's frames are views of the buffer. Throws if
    * the buffer does not contain a valid chunk.
    */
-  static LogChunk decode(ByteBuffer bytes) {
+  public static LogChunk decode(ByteBuffer bytes) {
     return decode(bytes, true);
   }
 
@@ -75,7 +75,7 @@ final class LogChunkCodec {
    * Decodes a buffer from {@link #encode} that has not left this process, without verifying the
    * checksum.
    */
-  static LogChunk decodeOwn(ByteBuffer bytes) {
+  public static LogChunk decodeOwn(ByteBuffer bytes) {
     return decode(bytes, false);
   }
 
