@@ -3,10 +3,12 @@ package io.escrowmq.device.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.codec.JsonStrings;
+import io.escrowmq.device.topics.clients.ClientIdentity;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.device.topics.messages.SystemPaths;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.SendRequest;
 import java.nio.ByteBuffer;

@@ -1,5 +1,7 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SubscribedTopics;

@@ -1,5 +1,6 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.QueueOffsets;
 import io.escrowmq.device.topics.rows.SessionRow;

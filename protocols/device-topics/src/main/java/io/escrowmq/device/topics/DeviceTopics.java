@@ -1,8 +1,12 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.PublishedMessage;
+import io.escrowmq.device.topics.runtime.SessionSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.DevicePaths;

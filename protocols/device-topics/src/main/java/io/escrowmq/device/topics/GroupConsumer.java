@@ -1,9 +1,12 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.device.topics.messages.PublishedMessage;
 import io.escrowmq.device.topics.messages.TopicFilter;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Delivery;

@@ -1,6 +1,7 @@
 package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.storage.Message;

@@ -1,6 +1,7 @@
 package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.storage.Message;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,9 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.rows.StoredCursorScanner;
 import io.escrowmq.device.topics.rows.SubscribedTopics;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;

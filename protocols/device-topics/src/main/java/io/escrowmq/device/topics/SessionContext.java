@@ -1,5 +1,7 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.DeviceProblemTracker;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.MessageClock;
@@ -7,6 +9,9 @@ import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.device.topics.messages.SystemPaths;
 import io.escrowmq.device.topics.rows.SessionStore;
 import io.escrowmq.device.topics.rows.SessionWriter;
+import io.escrowmq.device.topics.runtime.DeviceRandomness;
+import io.escrowmq.device.topics.runtime.SessionSettings;
+import io.escrowmq.device.topics.runtime.SessionTaskQueue;
 import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceSend;

@@ -1,5 +1,6 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.OutboundPublish;

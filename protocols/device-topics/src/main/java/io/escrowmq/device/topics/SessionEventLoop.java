@@ -1,5 +1,7 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.DeviceConnection;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.storage.Registration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

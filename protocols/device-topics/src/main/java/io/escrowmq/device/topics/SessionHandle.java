@@ -1,7 +1,10 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.DeviceConnection;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.QuotaLimiter;

@@ -1,11 +1,14 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.rows.DeviceTable;
 import io.escrowmq.device.topics.rows.ReaderRow;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SessionRow;
 import io.escrowmq.device.topics.rows.SessionStore;
 import io.escrowmq.device.topics.rows.SessionWriter;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceQuota;

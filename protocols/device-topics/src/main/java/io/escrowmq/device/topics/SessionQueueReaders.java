@@ -1,6 +1,7 @@
 package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.rows.QueueOffsets;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

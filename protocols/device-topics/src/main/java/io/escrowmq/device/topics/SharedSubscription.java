@@ -1,5 +1,6 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.rows.SubscribedTopics;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.devices.DeviceLog;

@@ -1,6 +1,9 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.TopicFilter;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;

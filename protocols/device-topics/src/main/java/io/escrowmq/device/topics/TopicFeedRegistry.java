@@ -3,6 +3,7 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.QueueOffsets;
 import io.escrowmq.device.topics.rows.SubscribedTopics;
+import io.escrowmq.device.topics.runtime.SessionTaskQueue;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.devices.DeviceLog;
 import io.escrowmq.spi.storage.QueueId;

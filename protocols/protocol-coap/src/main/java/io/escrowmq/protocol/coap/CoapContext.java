@@ -1,8 +1,8 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.device.topics.BrokerFailures;
-import io.escrowmq.device.topics.ClientIdentity;
 import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.protocol.net.InFlightRequestCounter;
 import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.protocol.net.PeerFaultLog;

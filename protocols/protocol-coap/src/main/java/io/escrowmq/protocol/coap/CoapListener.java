@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.coap;
 
 import io.escrowmq.device.topics.DeviceTopics;
-import io.escrowmq.device.topics.SessionSettings;
+import io.escrowmq.device.topics.runtime.SessionSettings;
 import io.escrowmq.protocol.net.InFlightRequestCounter;
 import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.protocol.net.PeerFaultLog;

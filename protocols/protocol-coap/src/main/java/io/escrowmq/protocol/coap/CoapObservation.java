@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.device.topics.ClientIdentity;
-import io.escrowmq.device.topics.ConnectRequest;
-import io.escrowmq.device.topics.DeviceConnection;
 import io.escrowmq.device.topics.SessionHandle;
-import io.escrowmq.device.topics.SubscribeRequest;
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.clients.DeviceConnection;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.device.topics.messages.PublishProperties;

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.device.topics.ClientIdentity;
+import io.escrowmq.device.topics.clients.ClientIdentity;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.spi.protocol.BrokerException;

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.device.topics.ClientIdentity;
-import io.escrowmq.device.topics.DeviceConnection;
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceQuota;

@@ -2,10 +2,10 @@ package io.escrowmq.protocol.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.device.topics.ClientIdentity;
-import io.escrowmq.device.topics.ConnectRequest;
-import io.escrowmq.device.topics.DeviceRandomness;
 import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.device.topics.clients.ClientIdentity;
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.runtime.DeviceRandomness;
 import io.escrowmq.protocol.mqtt.wire.MqttException;
 import io.escrowmq.protocol.mqtt.wire.MqttPacket;
 import io.escrowmq.protocol.mqtt.wire.MqttVersion;

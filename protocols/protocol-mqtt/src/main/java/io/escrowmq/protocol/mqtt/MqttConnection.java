@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.BrokerFailures;
-import io.escrowmq.device.topics.ConnectRequest;
-import io.escrowmq.device.topics.DeviceConnection;
 import io.escrowmq.device.topics.SessionHandle;
-import io.escrowmq.device.topics.SubscribeRequest;
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.clients.DeviceConnection;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.protocol.mqtt.wire.MqttException;
 import io.escrowmq.protocol.mqtt.wire.MqttPacket;
 import io.escrowmq.protocol.mqtt.wire.PacketWriter;

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.DeviceRandomness;
 import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.device.topics.runtime.DeviceRandomness;
 import io.escrowmq.protocol.mqtt.relay.RelayAuthenticator;
 import io.escrowmq.protocol.mqtt.relay.RelayProof;
 import io.escrowmq.protocol.mqtt.wire.PacketDecoder;

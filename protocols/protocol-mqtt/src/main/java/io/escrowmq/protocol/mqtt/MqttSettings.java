@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.SessionSettings;
+import io.escrowmq.device.topics.runtime.SessionSettings;
 import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.DeviceConnection;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.protocol.mqtt.wire.MqttVersion;
 import io.escrowmq.protocol.mqtt.wire.PacketWriter;

@@ -1,8 +1,8 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.BrokerFailures;
 import io.escrowmq.device.topics.SessionHandle;
 import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.protocol.mqtt.wire.MqttException;
 import io.escrowmq.protocol.mqtt.wire.MqttPacket;
 import io.escrowmq.protocol.mqtt.wire.MqttVersion;

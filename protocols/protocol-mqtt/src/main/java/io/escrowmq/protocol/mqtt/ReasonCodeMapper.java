@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.device.topics.DeviceConnection;
+import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.protocol.mqtt.wire.ReasonCode;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;

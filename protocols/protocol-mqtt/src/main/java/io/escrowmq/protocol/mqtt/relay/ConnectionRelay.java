@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt.relay;
 
-import io.escrowmq.device.topics.BrokerFailures;
+import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.BrokerException;

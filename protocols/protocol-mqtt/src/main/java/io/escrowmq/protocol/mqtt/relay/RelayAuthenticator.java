@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt.relay;
 
-import io.escrowmq.device.topics.DeviceRandomness;
+import io.escrowmq.device.topics.runtime.DeviceRandomness;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

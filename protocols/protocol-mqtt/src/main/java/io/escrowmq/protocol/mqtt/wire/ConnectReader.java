@@ -2,7 +2,7 @@ package io.escrowmq.protocol.mqtt.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.device.topics.ConnectRequest;
+import io.escrowmq.device.topics.clients.ConnectRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-import io.escrowmq.device.topics.ConnectRequest;
-import io.escrowmq.device.topics.SubscribeRequest;
+import io.escrowmq.device.topics.clients.ConnectRequest;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-import io.escrowmq.device.topics.SubscribeRequest;
+import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.spi.protocol.DevicePaths;

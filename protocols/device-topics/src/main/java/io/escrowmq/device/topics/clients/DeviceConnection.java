@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.clients;
 
 import io.escrowmq.device.topics.messages.OutboundPublish;
 
@@ -7,7 +7,7 @@ public interface DeviceConnection {
 
   /**
    * Returns whether the connection can accept another message. After returning false, the protocol
-   * calls {@link SessionHandle#onWritable} once the client has read enough.
+   * calls {@code SessionHandle.onWritable} once the client has read enough.
    */
   boolean hasRoom();
 

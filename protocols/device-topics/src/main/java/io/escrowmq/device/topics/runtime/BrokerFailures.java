@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.runtime;
 
 import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -38,7 +38,7 @@ public final class BrokerFailures {
     return refusal.code().kind() == ErrorCode.Kind.USER;
   }
 
-  static BrokerException notServing(String reason) {
+  public static BrokerException notServing(String reason) {
     return new BrokerException(ErrorCode.NOT_SERVING, reason, "Reconnect in a moment.");
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.clients;
 
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import java.util.Optional;

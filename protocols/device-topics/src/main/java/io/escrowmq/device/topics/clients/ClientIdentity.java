@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.clients;
 
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -19,7 +19,7 @@ public record ClientIdentity(Caller caller, String clientId, InetSocketAddress a
     caller = caller.withClientId(clientId);
   }
 
-  SessionKey key() {
+  public SessionKey key() {
     return new SessionKey(caller.user().map(Principal::name).orElse(""), clientId);
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.runtime;
 
 import io.escrowmq.spi.protocol.devices.DeviceQuota;
 

@@ -1,10 +1,5 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.rows;
 
-import io.escrowmq.device.topics.rows.ReaderRow;
-import io.escrowmq.device.topics.rows.SessionRow;
-import io.escrowmq.device.topics.rows.SessionStore;
-import io.escrowmq.device.topics.rows.SessionWriter;
-import io.escrowmq.device.topics.rows.SubscribedTopics;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
 import java.util.List;
@@ -16,13 +11,13 @@ import java.util.stream.Collectors;
  * Computes from the session rows where persistent sessions would resume after a crash. Usable on
  * any thread; blocks.
  */
-record StoredCursorScanner(SessionWriter sessionWriter, SessionStore sessionStore) {
+public record StoredCursorScanner(SessionWriter sessionWriter, SessionStore sessionStore) {
 
   /**
    * Returns the lowest offset that any session still needs, for each of the given queues that a
    * session subscribes to.
    */
-  Map<QueueId, Long> lowest(Set<QueueId> queues) {
+  public Map<QueueId, Long> lowest(Set<QueueId> queues) {
     // The head readers' offsets are read before the sessions, the reverse of the order in which a
     // checkpoint writes them. A session that has fallen behind these offsets is then always seen as
     // lagging.

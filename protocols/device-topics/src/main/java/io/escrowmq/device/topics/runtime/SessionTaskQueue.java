@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.runtime;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The task queue of the session event loop. Its length is bounded by the submitters: each {@link
+ * The task queue of the session event loop. Its length is bounded by the submitters: each {@code
  * SessionHandle} has a limit, and each topic has at most one pending arrival notification.
  * Thread-safe.
  */
-final class SessionTaskQueue implements Executor {
+public final class SessionTaskQueue implements Executor {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionTaskQueue.class);
 
@@ -39,11 +39,11 @@ final class SessionTaskQueue implements Executor {
   /**
    * Queues a task without waking the event loop, which runs the task at its next tick or earlier.
    */
-  void executeLater(Runnable task) {
+  public void executeLater(Runnable task) {
     tasks.add(task);
   }
 
-  void wakeUp() {
+  public void wakeUp() {
     Thread thread = parked;
     if (thread != null) {
       LockSupport.unpark(thread);
@@ -54,7 +54,7 @@ final class SessionTaskQueue implements Executor {
    * Submits a task that completes the given future, immediately or later. An exception thrown by
    * the task fails the future.
    */
-  <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> task) {
+  public <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> future = new CompletableFuture<>();
     execute(() -> {
       try {
@@ -67,7 +67,7 @@ final class SessionTaskQueue implements Executor {
   }
 
   /** Submits a task like {@link #submit}, and waits for the result. */
-  <T> T await(Consumer<CompletableFuture<T>> task) {
+  public <T> T await(Consumer<CompletableFuture<T>> task) {
     try {
       return submit(task).get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
@@ -90,7 +90,7 @@ final class SessionTaskQueue implements Executor {
    * backlog: otherwise the event loop could deliver messages faster than it processes their
    * acknowledgements, and connect requests would wait behind those.
    */
-  void runPending(long waitMs) throws InterruptedException {
+  public void runPending(long waitMs) throws InterruptedException {
     if (waitMs > 0) {
       awaitTask(waitMs);
     }

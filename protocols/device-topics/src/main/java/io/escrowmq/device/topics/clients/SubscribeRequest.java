@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.clients;
 
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -25,11 +25,11 @@ public record SubscribeRequest(TopicFilter filter, RetainHandling retainHandling
    */
   public record Result(int qos, Optional<BrokerException> refusal) {
 
-    static Result granted(int qos) {
+    public static Result granted(int qos) {
       return new Result(qos, Optional.empty());
     }
 
-    static Result refused(BrokerException reason) {
+    public static Result refused(BrokerException reason) {
       return new Result(0, Optional.of(reason));
     }
   }

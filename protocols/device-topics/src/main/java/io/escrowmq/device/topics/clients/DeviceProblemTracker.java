@@ -1,4 +1,4 @@
-package io.escrowmq.device.topics;
+package io.escrowmq.device.topics.clients;
 
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.spi.protocol.devices.DeviceQuota;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Tracks recent problems of devices. Beyond {@link #MAX_ENTRIES} entries, the oldest are evicted.
  * Thread-safe.
  */
-final class DeviceProblemTracker {
+public final class DeviceProblemTracker {
 
   private static final Logger LOG = LoggerFactory.getLogger(DeviceProblemTracker.class);
   private static final int MAX_ENTRIES = 1_000;
@@ -40,11 +40,11 @@ final class DeviceProblemTracker {
 
   private record ProblemKey(DeviceTrouble.Kind kind, SessionKey subject) {}
 
-  DeviceProblemTracker(TimeSource time) {
+  public DeviceProblemTracker(TimeSource time) {
     this.time = time;
   }
 
-  synchronized void recordTakeover(SessionKey session) {
+  public synchronized void recordTakeover(SessionKey session) {
     if (add(DeviceTrouble.Kind.CLIENT_ID_SHARED, session, 1, TAKEOVER_WINDOW_MS)
         == SUSPICIOUS_TAKEOVERS) {
       LOG.warn(
@@ -54,12 +54,12 @@ final class DeviceProblemTracker {
     }
   }
 
-  synchronized void recordMissed(SessionKey session, long messages) {
+  public synchronized void recordMissed(SessionKey session, long messages) {
     missedMessages += messages;
     long _ = add(DeviceTrouble.Kind.MESSAGES_MISSED, session, messages, MISSED_REPORT_MS);
   }
 
-  synchronized void recordSplitTopic(String topic) {
+  public synchronized void recordSplitTopic(String topic) {
     if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, SPLIT_TOPIC_REPORT_MS)
         == 1) {
       LOG.warn(
@@ -73,7 +73,7 @@ final class DeviceProblemTracker {
    * Records a problem if {@code amount}, such as a user's number of sessions or filters, has
    * reached {@code DeviceQuota.WARNING_PERCENT} of the limit.
    */
-  void recordUse(DeviceQuota.Limit limit, String user, long amount) {
+  public void recordUse(DeviceQuota.Limit limit, String user, long amount) {
     long percent = Math.min(100, amount * 100 / limit.value());
     if (percent >= DeviceQuota.WARNING_PERCENT) {
       synchronized (this) {
@@ -98,7 +98,7 @@ final class DeviceProblemTracker {
   }
 
   /** Returns the problems that are still relevant, newest first. */
-  synchronized List<DeviceTrouble> current() {
+  public synchronized List<DeviceTrouble> current() {
     long nowMs = time.nowMs();
     return problems.reversed().values().stream()
         .filter(it -> isCurrent(it, nowMs - it.atMs()))
@@ -106,7 +106,7 @@ final class DeviceProblemTracker {
   }
 
   /** Returns the number of current problems of a kind. */
-  long count(DeviceTrouble.Kind kind) {
+  public long count(DeviceTrouble.Kind kind) {
     return current().stream().filter(it -> it.kind() == kind).count();
   }
 
@@ -120,7 +120,7 @@ final class DeviceProblemTracker {
     };
   }
 
-  synchronized long missedMessages() {
+  public synchronized long missedMessages() {
     return missedMessages;
   }
 }
