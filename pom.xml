@@ -208,10 +208,10 @@
     <test.module-seconds>2400</test.module-seconds>
     <!--
       A test JVM lives for a minute or two, so the C2 compiler and a large young generation would cost more processor time than they
-      save. With the default MetaspaceSize, loading classes causes full collections.
+      save. With the default MetaspaceSize, loading classes causes full collections. Servers and campaigns verify the bytecode.
       H2's assertions are off because one of them (LobStorageMap.doRemoveLob) fails when H2 closes a database that was killed.
     -->
-    <test.base-jvm-args>-da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xmx1g -Xmn32m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</test.base-jvm-args>
+    <test.base-jvm-args>-da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xmx1g -Xmn32m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.base-jvm-args>
     <test.jvm-args>${test.base-jvm-args}</test.jvm-args>
   </properties>
 

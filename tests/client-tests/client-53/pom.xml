@@ -25,7 +25,7 @@
     <!-- Error Prone checks the same sources in client-5x. -->
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.130.Final</netty.version>
-    <!-- A tag expression for all tests: every build tests this client version through the official Spring starter (client-tests/spring). -->
+    <!-- A tag expression for all tests. CI tests an older and a newer client. -->
     <test.campaign-only-groups>any() | none()</test.campaign-only-groups>
   </properties>
 

@@ -14,10 +14,7 @@ import io.escrowmq.spi.storage.testkit.contract.TableContract;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/**
- * Runs the suites that cover H2's own SQL. All suites run on PostgreSQL in every build, and on H2
- * in campaigns.
- */
+/** Runs the suites that cover H2's own SQL. {@code H2ContractIT} runs all suites in campaigns. */
 class H2QuickContractTest extends EngineSuites {
 
   @Override

@@ -10,11 +10,13 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the routes, commands, findings and metrics with which operators manage devices. */
+@Tag("campaign")
 final class DevicesIT {
 
   static String mq(RunningServer server, String... words) {

@@ -46,6 +46,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** {@code message send}, {@code tail} and {@code consume}. Each case has topics of its own. */
+@Tag("campaign")
 final class MessageCommandsIT {
 
   @TempDir private static Path directory;
@@ -316,7 +317,6 @@ final class MessageCommandsIT {
   }
 
   @Test
-  @Tag("campaign")
   void keysChooseAmongThreeBrokersAndReadsMergeThem() throws IOException {
     String member;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the commands that move a single server's data to a replicated store, back that store up,
  * and restore it. One member is enough for these tests.
  */
+@Tag("campaign")
 final class ReplicatedStoreServerIT {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every foreseeable start failure reports the problem, its location, its cause and the remedy, and
  * leaves nothing behind.
  */
+@Tag("campaign")
 final class StartFailureFormatterIT {
 
   @TempDir private Path directory;

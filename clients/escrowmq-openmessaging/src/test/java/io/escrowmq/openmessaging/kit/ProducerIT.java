@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code Producer} without transactions, and {@code Future}. */
+@Tag("campaign")
 final class ProducerIT {
 
   @RegisterExtension final Kit kit = new Kit();

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The responses that a client gets when the server shuts down while the client is sending. */
 @ExtendWith(LeakWatch.class)
+@Tag("campaign")
 final class ShutdownIT {
   private static final int FIRST_NUMBER = 100;
   private static final int MAX_REQUESTS = 1_000_000;

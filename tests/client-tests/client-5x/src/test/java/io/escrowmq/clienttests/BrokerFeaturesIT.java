@@ -39,6 +39,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests, on every engine, how an operator's changes to settings and offsets affect clients. The
  * mqadmin tests make the same changes through the command line.
  */
+@Tag("campaign")
+@Tag("every-database")
 final class BrokerFeaturesIT {
   private static final int CONSUMER_NOT_ONLINE = 206;
 

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** One server that clients see as three brokers. */
 @Tag("escrowmq-only")
 @Tag("engine-independent")
+@Tag("campaign")
+@Tag("every-database")
 final class BrokerNamesIT {
   @RegisterExtension
   static final ServerFixture SERVER =

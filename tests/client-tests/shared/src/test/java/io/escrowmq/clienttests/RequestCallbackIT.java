@@ -18,6 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a request whose reply is delivered to a callback. */
 @Tag("engine-independent")
+@Tag("campaign")
+@Tag("every-database")
 final class RequestCallbackIT {
   private static final long TIMEOUT_MS = 30_000;
 

@@ -88,7 +88,7 @@ final class ApplicationKillsIT {
     }
   }
 
-  /** Needs MariaDB and takes long, so no build runs it; CONTRIBUTING.md has the command. */
+  /** Needs MariaDB and takes long, so no build runs it; docs/testing.md has the command. */
   @Test
   @Tag("campaign")
   @Tag("mariadb")

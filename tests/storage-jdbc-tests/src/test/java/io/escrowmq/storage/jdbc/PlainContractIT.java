@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * The plain dialect passes every suite of the contract kit: on PostgreSQL, serializable, without
- * advisory locks. Every build runs the suite Model of {@link SerializationFailureIT}.
+ * advisory locks.
  */
 @Tag("campaign")
 class PlainContractIT extends WholeContract {

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void oldBucketsGoWholeAndNobodySeesAHalf() throws Exception {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     List<Outcome> sent = new ArrayList<>();
@@ -91,6 +93,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aQueueInManyBucketsIsOneQueue() {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     List<Outcome> sent = new ArrayList<>();
@@ -111,6 +114,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void whoeverStaysInATransactionHoldsNobodyUp() throws SQLException {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     for (int i = 0; i < 20; i++) {
@@ -141,6 +145,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void messagesGoOnInTheirBucketWhileNoneCanBeMade() throws SQLException {
     open(Map.of(), Long.MAX_VALUE);
     append(ORDERS, "first");
@@ -163,6 +168,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aBucketThatSomethingDependsOnIsEmptiedAndNobodyElseSuffers() throws SQLException {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     for (int i = 0; i < 20; i++) {
@@ -183,6 +189,7 @@ class PostgresBucketsIT {
 
   /** Simulates a read from a bucket that is being dropped. */
   @Test
+  @Tag("campaign")
   void aReaderWhoseBucketIsGoneLooksBehindIt() {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     for (int i = 0; i < 24; i++) {
@@ -194,6 +201,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void messagesThatWaitTooLongForTheirBucketGoOneByOne() throws SQLException {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     for (int i = 0; i < 20; i++) {
@@ -216,6 +224,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aServerFindsTheBucketThatAnEarlierOneMade() {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     int sent = 0;
@@ -242,6 +251,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aSmallBucketLosesItsOldMessagesOneByOne() throws SQLException {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     write(new Mutation.Append(ORDERS, SampleMessages.message(ORDERS, "old")));
@@ -254,6 +264,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aBucketWithMessagesOfALongTimeIsGivenUp() {
     Storage storage = open(Map.of("bucket-bytes", "1000000000"), Long.MAX_VALUE);
     Mutation[] many = new Mutation[2_500];
@@ -277,6 +288,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void aStoreThatIsTooLargeLosesBuckets() throws SQLException {
     long maxBytes = 4 << 20;
     Storage storage = open(Map.of("bucket-bytes", "262144"), maxBytes);
@@ -293,6 +305,7 @@ class PostgresBucketsIT {
   }
 
   @Test
+  @Tag("campaign")
   void messagesTrimmedFromABucketAreNotCountedTwice() throws SQLException {
     Storage storage = open(Map.of(), 1 << 20);
     for (int i = 0; i < 40; i++) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** The suites that see buckets, on PostgreSQL, with a few messages in each bucket. */
+@Tag("campaign")
 class PostgresSmallBucketsIT extends EngineSuites {
 
   private static final int BUCKET_BYTES = 64 * 1024;
@@ -54,25 +55,20 @@ class PostgresSmallBucketsIT extends EngineSuites {
   }
 
   @Nested
-  @Tag("campaign")
   class Copy extends CopyContract {}
 
   @Nested
-  @Tag("campaign")
   class Index extends IndexContract {}
 
   @Nested
-  @Tag("campaign")
   class Model extends ModelContract {}
 
   @Nested
-  @Tag("campaign")
   class Read extends ReadContract {}
 
   @Nested
   class Retention extends RetentionContract {}
 
   @Nested
-  @Tag("campaign")
   class Trim extends TrimContract {}
 }

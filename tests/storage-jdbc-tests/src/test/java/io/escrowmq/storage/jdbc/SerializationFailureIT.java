@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * suites of the kit notice nothing: no write is refused, lost or doubled. The suite Model compares
  * everything with the reference engine.
  */
+@Tag("campaign")
 class SerializationFailureIT extends EngineSuites {
 
   /**
@@ -119,29 +120,23 @@ class SerializationFailureIT extends EngineSuites {
   }
 
   @Nested
-  @Tag("campaign")
   class Atomicity extends AtomicityContract {}
 
   @Nested
-  @Tag("campaign")
   class Concurrency extends ConcurrencyContract {}
 
   @Nested
-  @Tag("campaign")
   class Hold extends HoldContract {}
 
   @Nested
   class Model extends ModelContract {}
 
   @Nested
-  @Tag("campaign")
   class Retention extends RetentionContract {}
 
   @Nested
-  @Tag("campaign")
   class Snapshot extends SnapshotContract {}
 
   @Nested
-  @Tag("campaign")
   class Table extends TableContract {}
 }

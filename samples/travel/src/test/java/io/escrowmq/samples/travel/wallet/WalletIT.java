@@ -14,6 +14,7 @@ import io.escrowmq.test.TestSteps;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -25,6 +26,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @EscrowTest
 @SpringBootTest(
     properties = {"spring.config.name=wallet", "spring.datasource.url=jdbc:h2:mem:wallet"})
+@Tag("campaign")
 class WalletIT {
   @Autowired Sagas sagas;
   @Autowired Saga<Transfer> transfer;

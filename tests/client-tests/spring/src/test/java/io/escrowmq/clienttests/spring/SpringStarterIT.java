@@ -21,6 +21,7 @@ import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.messaging.support.MessageBuilder;
 
@@ -28,6 +29,7 @@ import org.springframework.messaging.support.MessageBuilder;
  * Tests rocketmq-spring-boot-starter 2.3.5 on Spring Boot 4, unchanged except for the name server
  * address.
  */
+@Tag("campaign")
 final class SpringStarterIT {
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
