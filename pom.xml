@@ -56,10 +56,13 @@
     <module>core/server-settings</module>
     <module>tools/command-line</module>
     <module>mq-server</module>
+    <module>tests/compatibility-tests</module>
+    <module>tests/client-tests/starter</module>
+    <module>tools/packaging</module>
+    <module>tests/mq-server-tests</module>
     <module>tests/client-tests/client-5x</module>
     <module>tests/crash-tests</module>
     <module>tests/storage-commitlog-tests</module>
-    <module>tests/mq-server-tests</module>
     <module>tests/mq-node-tests</module>
     <module>tests/simulation</module>
     <module>tests/tx-coordinator-tests</module>
@@ -81,12 +84,10 @@
     <module>clients/escrowmq-spring-boot-starter</module>
     <module>clients/escrowmq-spring-boot-3-starter</module>
     <module>clients/escrowmq-test</module>
-    <module>tests/client-tests/starter</module>
     <module>tests/client-tests/spring-boot-3</module>
     <module>tools/migration</module>
     <module>tools/storage-check</module>
     <module>core/job-worker</module>
-    <module>tools/packaging</module>
     <module>clients/escrowmq-openmessaging-core</module>
     <module>clients/escrowmq-openmessaging</module>
     <module>clients/escrowmq-openmessaging-pubsub</module>
@@ -100,7 +101,6 @@
     <module>samples/plain-java</module>
     <module>samples/meter</module>
     <module>tests/architecture-tests</module>
-    <module>tests/compatibility-tests</module>
     <module>tests/client-tests/client-53</module>
     <module>tests/client-tests/client-4x</module>
     <module>tests/client-tests/client-grpc</module>
