@@ -14,17 +14,23 @@ import java.util.List;
 record JdbcIndex(ReaderPool readerPool, QueueHeadCache queueHeadCache) implements HashedIndex {
 
   private static final String FIND =
-      "select "
-          + MessageRowMapper.STAMPED
-          + " from mq_message_key k join mq_message m on m.position = k.position"
-          + " where k.key_hash = ? and k.position < ? and m.store_ms between ? and ?"
-          + " order by k.position desc fetch first ? rows only";
+      """
+      select %s from mq_message_key k join mq_message m on m.position = k.position
+      where k.key_hash = :hash and k.position < :below and m.store_ms between :fromMs and :toMs
+      order by k.position desc fetch first :limit rows only\
+      """
+          .formatted(MessageRowMapper.STAMPED);
 
   @Override
   public List<Message> page(Query query, long hash, long below, int limit) {
     return readerPool.read(handle ->
         handle
-            .select(FIND, hash, below, query.fromMs(), query.toMs(), limit)
+            .createQuery(FIND)
+            .bind("hash", hash)
+            .bind("below", below)
+            .bind("fromMs", query.fromMs())
+            .bind("toMs", query.toMs())
+            .bind("limit", limit)
             .map(MessageRowMapper.stamped(queueHeadCache))
             .list());
   }

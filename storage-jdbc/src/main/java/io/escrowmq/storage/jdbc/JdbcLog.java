@@ -34,21 +34,22 @@ final class JdbcLog extends CachingLog {
   /** Bodies of up to this many bytes are always fetched with their rows. */
   private static final int SMALL_BYTES = 4096;
 
-  /**
-   * Selects the message columns. The body is null if the message is larger than the first
-   * parameter.
-   */
+  /** Selects a page of a queue. The body of a message above {@code maxBodyBytes} is null. */
   private static final String PAGE =
-      "select queue_offset, position, store_ms, "
-          + MessageRowMapper.COLUMNS.replaceFirst(
-              ", body$", ", case when size_bytes <= ? then body end as body")
-          + " from %s where queue_id = ? and queue_offset >= ? and queue_offset < ?%s"
-          + " order by queue_offset fetch first ? rows only";
+      """
+      select queue_offset, position, store_ms, %s,
+        case when size_bytes <= :maxBodyBytes then body end as body
+      from <messages>
+      where queue_id = :queue and queue_offset >= :from and queue_offset < :to <bucketFilter>
+      order by queue_offset fetch first :limit rows only\
+      """
+          .formatted(MessageRowMapper.HEADER_COLUMNS);
 
   private static final String AT =
-      "select " + MessageRowMapper.STAMPED + " from mq_message m where m.position = ?";
+      "select %s from mq_message m where m.position = :position"
+          .formatted(MessageRowMapper.STAMPED);
   private static final String STORE_TIME =
-      "select store_ms from mq_message where queue_id = ? and queue_offset = ?";
+      "select store_ms from mq_message where queue_id = :queue and queue_offset = :offset";
 
   private final SqlReads readers;
   private final QueueHeadCache queueHeadCache;
@@ -82,8 +83,10 @@ final class JdbcLog extends CachingLog {
                 head,
                 offset ->
                     handle
-                        .select(STORE_TIME, head.id(), offset)
-                        .map((row, _) -> row.getLong(1) < timeMs)
+                        .createQuery(STORE_TIME)
+                        .bind("queue", head.id())
+                        .bind("offset", offset)
+                        .map((row, _) -> row.getLong("store_ms") < timeMs)
                         .findFirst()
                         .orElse(true)));
   }
@@ -92,7 +95,11 @@ final class JdbcLog extends CachingLog {
   public Optional<Message> at(long position) {
     return readers
         .read(handle ->
-            handle.select(AT, position).map(MessageRowMapper.stamped(queueHeadCache)).findFirst())
+            handle
+                .createQuery(AT)
+                .bind("position", position)
+                .map(MessageRowMapper.stamped(queueHeadCache))
+                .findFirst())
         .filter(message -> !queueHeadCache.isTrimmed(message));
   }
 
@@ -105,7 +112,7 @@ final class JdbcLog extends CachingLog {
   protected List<Message> readStored(QueueId queue, QueueHead head, long from, ReadLimits limits) {
     Optional<JdbcBucket> bucket = finder.of(queue, from);
     if (bucket.isPresent()) {
-      String one = PAGE.formatted(bucket.get().messages(), "");
+      PageSource one = new PageSource(bucket.get().messages(), "");
       try {
         List<Message> found = read(one, queue, head, from, limits);
         if (!found.isEmpty()) {
@@ -118,8 +125,8 @@ final class JdbcLog extends CachingLog {
         }
       }
     }
-    String after = bucket.map(known -> " and position >= " + known.end()).orElse("");
-    List<Message> found = read(PAGE.formatted("mq_message", after), queue, head, from, limits);
+    String after = bucket.map(known -> "and position >= " + known.end()).orElse("");
+    List<Message> found = read(new PageSource("mq_message", after), queue, head, from, limits);
     if (!found.isEmpty()) {
       Message first = found.getFirst();
       finder.found(queue, first.queueOffset(), first.position());
@@ -132,10 +139,10 @@ final class JdbcLog extends CachingLog {
    * the first message's body was too large to be fetched.
    */
   private List<Message> read(
-      String sql, QueueId queue, QueueHead head, long from, ReadLimits limits) {
+      PageSource source, QueueId queue, QueueHead head, long from, ReadLimits limits) {
     int bytes = Math.min(limits.maxBytes(), MAX_READ_BYTES);
     int expectedBodyBytes = Math.max(SMALL_BYTES, 2 * bytes / limits.maxMessages());
-    Page page = new Page(sql, queue, head, from, bytes);
+    Page page = new Page(source, queue, head, from, bytes);
     page.read(limits.maxMessages(), expectedBodyBytes);
     if (page.messages.isEmpty() && page.largeBytes > 0) {
       int rows = Math.clamp(bytes / page.largeBytes, 1, limits.maxMessages());
@@ -145,12 +152,20 @@ final class JdbcLog extends CachingLog {
   }
 
   /**
+   * The buckets that a page is read from.
+   *
+   * @param bucketFilter empty, or a condition with a literal position, so that the query planner
+   *     omits the earlier buckets
+   */
+  private record PageSource(String table, String bucketFilter) {}
+
+  /**
    * The result of one read. The driver keeps all rows of a query in memory, so the number of rows
    * times the largest fetched body must stay near the byte limit, whatever the sizes of the
    * messages.
    */
   private final class Page {
-    private final String select;
+    private final PageSource source;
     private final QueueId queue;
     private final QueueHead head;
     private final long from;
@@ -158,8 +173,8 @@ final class JdbcLog extends CachingLog {
     private final List<Message> messages = new ArrayList<>();
     private int largeBytes;
 
-    private Page(String select, QueueId queue, QueueHead head, long from, int limitBytes) {
-      this.select = select;
+    private Page(PageSource source, QueueId queue, QueueHead head, long from, int limitBytes) {
+      this.source = source;
       this.queue = queue;
       this.head = head;
       this.from = from;
@@ -171,8 +186,16 @@ final class JdbcLog extends CachingLog {
       // rows than requested.
       long to = Math.min(head.next(), from + rows);
       readers.read(handle -> {
-        try (Query query = handle.select(select, maxBodyBytes, head.id(), from, to, rows)) {
-          return query.scanResultSet((result, _) -> collect(result.get(), maxBodyBytes));
+        try (Query query = handle.createQuery(PAGE)) {
+          return query
+              .define("messages", source.table())
+              .define("bucketFilter", source.bucketFilter())
+              .bind("maxBodyBytes", maxBodyBytes)
+              .bind("queue", head.id())
+              .bind("from", from)
+              .bind("to", to)
+              .bind("limit", rows)
+              .scanResultSet((result, _) -> collect(result.get(), maxBodyBytes));
         }
       });
     }

@@ -5,15 +5,14 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.storage.jdbc.database.SqlReads;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jdbi.v3.core.statement.StatementContext;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.Query;
 
 /** Reads table rows. All reads go to the database. */
 final class JdbcTables implements Tables {
@@ -21,30 +20,54 @@ final class JdbcTables implements Tables {
   /** The maximum number of keys in one statement. */
   private static final int MAX_KEYS_PER_QUERY = 512;
 
+  private static final String GET =
+      """
+      select row_key, row_value, version from <rows>
+      where table_name = :table and row_key = :key\
+      """;
+
+  private static final String GET_ALL =
+      """
+      select row_key, row_value, version from <rows>
+      where table_name = :table and row_key in (<keys>)\
+      """;
+
+  private static final String SCAN_TO_END =
+      """
+      select row_key, row_value, version from <rows>
+      where table_name = :table and row_key <above> :from
+      order by row_key fetch first :limit rows only\
+      """;
+
+  private static final String SCAN_RANGE =
+      """
+      select row_key, row_value, version from <rows>
+      where table_name = :table and row_key <above> :from and row_key < :end
+      order by row_key fetch first :limit rows only\
+      """;
+
+  private static final String NEXT_NAME =
+      """
+      select table_name from <rows> where table_name > :table
+      order by table_name fetch first 1 rows only\
+      """;
+
   private final SqlReads readers;
-  private final String select;
-  private final String nextName;
+  private final String sqlTable;
 
   /**
-   * Creates a reader; {@code rows} is the name of the SQL table that holds the rows of all the
+   * Creates a reader; {@code sqlTable} is the name of the SQL table that holds the rows of all the
    * store's tables.
    */
-  JdbcTables(SqlReads readers, String rows) {
+  JdbcTables(SqlReads readers, String sqlTable) {
     this.readers = readers;
-    this.nextName =
-        "select table_name from "
-            + rows
-            + " where table_name > ? order by table_name fetch first 1 rows only";
-    this.select = "select row_key, row_value, version from " + rows + " ";
+    this.sqlTable = sqlTable;
   }
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
     return readers.read(handle ->
-        handle
-            .select(select + "where table_name = ? and row_key = ?", table, key.toArray())
-            .map(JdbcTables::row)
-            .findFirst());
+        query(handle, GET, table).bind("key", key.toArray()).mapTo(TableRow.class).findFirst());
   }
 
   @Override
@@ -61,12 +84,7 @@ final class JdbcTables implements Tables {
       }
       readers
           .read(handle ->
-              handle
-                  .createQuery(select + "where table_name = :table and row_key in (<keys>)")
-                  .bind("table", table)
-                  .bindList("keys", chunk)
-                  .map(JdbcTables::row)
-                  .list())
+              query(handle, GET_ALL, table).bindList("keys", chunk).mapTo(TableRow.class).list())
           .forEach(row -> rows.put(row.key(), row));
     }
     return rows;
@@ -74,21 +92,19 @@ final class JdbcTables implements Tables {
 
   @Override
   public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
-    List<Object> values = new ArrayList<>(List.of(table, prefix.toArray()));
-    String where = "where table_name = ? and row_key >= ? ";
-    if (after.isPresent()) {
-      where += "and row_key > ? ";
-      values.add(after.get().toArray());
-    }
+    Optional<Bytes> previous = after.filter(key -> key.compareTo(prefix) >= 0);
     Optional<Bytes> end = KeyRanges.successor(prefix);
-    if (end.isPresent()) {
-      where += "and row_key < ? ";
-      values.add(end.get().toArray());
-    }
-    values.add(limit);
-    String page = select + where + "order by row_key fetch first ? rows only";
-    return readers.read(
-        handle -> handle.select(page, values.toArray()).map(JdbcTables::row).list());
+    return readers.read(handle -> {
+      Query scan =
+          end.isPresent()
+              ? query(handle, SCAN_RANGE, table).bind("end", end.get().toArray())
+              : query(handle, SCAN_TO_END, table);
+      return scan.define("above", previous.isPresent() ? ">" : ">=")
+          .bind("from", previous.orElse(prefix).toArray())
+          .bind("limit", limit)
+          .mapTo(TableRow.class)
+          .list();
+    });
   }
 
   @Override
@@ -105,13 +121,10 @@ final class JdbcTables implements Tables {
   }
 
   private List<String> nameAfter(String table) {
-    return readers.read(handle -> handle.select(nextName, table).mapTo(String.class).list());
+    return readers.read(handle -> query(handle, NEXT_NAME, table).mapTo(String.class).list());
   }
 
-  private static TableRow row(ResultSet row, StatementContext context) throws SQLException {
-    return new TableRow(
-        Bytes.wrap(row.getBytes("row_key")),
-        Bytes.wrap(row.getBytes("row_value")),
-        row.getLong("version"));
+  private Query query(Handle handle, String sql, String table) {
+    return handle.createQuery(sql).define("rows", sqlTable).bind("table", table);
   }
 }

@@ -202,7 +202,7 @@ public final class ConnectionFactory {
 
   /** Returns a Jdbi for connections to this database. */
   Jdbi jdbi(org.jdbi.v3.core.ConnectionFactory connections) {
-    Jdbi jdbi = JdbiFactory.create(connections);
+    Jdbi jdbi = JdbiFactory.create(connections).installPlugin(new StoreTypesPlugin(this::dialect));
     driver.customize(jdbi);
     return jdbi;
   }

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.StorageException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,11 +53,6 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
 
   public ConnectionFactory connectionFactory() {
     return connectionFactory;
-  }
-
-  @Override
-  public Object id(HoldId id) {
-    return connectionFactory.dialect().id(HoldIdCodec.uuid(id));
   }
 
   @Override

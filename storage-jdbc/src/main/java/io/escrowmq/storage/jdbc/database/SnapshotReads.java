@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.spi.storage.HoldId;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.HandleCallback;
@@ -17,11 +16,9 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotReads.class);
 
   private final Handle handle;
-  private final SqlDialect dialect;
 
-  private SnapshotReads(Handle handle, SqlDialect dialect) {
+  private SnapshotReads(Handle handle) {
     this.handle = handle;
-    this.dialect = dialect;
   }
 
   /** Begins the transaction; throws {@code Unavailable} if the database does not answer. */
@@ -34,7 +31,7 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
         handle.close();
         throw e;
       }
-      return new SnapshotReads(handle, connectionFactory.dialect());
+      return new SnapshotReads(handle);
     } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not begin a snapshot", e);
     }
@@ -47,11 +44,6 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
     } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not answer a read of the snapshot", e);
     }
-  }
-
-  @Override
-  public Object id(HoldId id) {
-    return dialect.id(HoldIdCodec.uuid(id));
   }
 
   /** Does nothing, because a snapshot remains usable after the store is closed. */

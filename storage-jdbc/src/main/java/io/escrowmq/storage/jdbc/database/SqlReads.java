@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.StorageException;
 import java.sql.SQLException;
 import org.jdbi.v3.core.HandleCallback;
@@ -15,9 +14,6 @@ public interface SqlReads {
    * @throws StorageException.Unavailable if the database does not answer
    */
   <T> T read(HandleCallback<T, SQLException> read);
-
-  /** Converts a hold id to a query parameter. */
-  Object id(HoldId id);
 
   /** Fails if the store was closed. */
   void checkOpen();

@@ -13,13 +13,16 @@ import org.jdbi.v3.core.mapper.RowMapper;
 /** Reads messages from the rows of one query. Not thread-safe. */
 public final class MessageRowMapper {
 
+  /** The {@link #COLUMNS} before the body. */
+  public static final String HEADER_COLUMNS =
+      "size_bytes, born_ms, born_host, store_host, flag, system_flag, reconsume_times,"
+          + " prepared_offset, properties, body_crc, exact";
+
   /**
    * The columns that {@link #read} expects, in this order, from the column index {@code first} on.
    * The body comes last.
    */
-  public static final String COLUMNS =
-      "size_bytes, born_ms, born_host, store_host, flag, system_flag, reconsume_times,"
-          + " prepared_offset, properties, body_crc, exact, body";
+  public static final String COLUMNS = HEADER_COLUMNS + ", body";
 
   /** The columns of {@code mq_message m} that {@link #stamped} expects. */
   public static final String STAMPED =

@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableOwnership;
 import io.escrowmq.storage.jdbc.database.HoldIdCodec;
+import io.escrowmq.storage.jdbc.database.HoldRowMapper;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import java.sql.ResultSet;

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.jdbc.writing;
+package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.database.store.writing.StoredDecisions;
@@ -7,7 +7,6 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
