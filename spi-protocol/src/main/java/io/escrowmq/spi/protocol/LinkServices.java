@@ -3,11 +3,13 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkCall;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.Internal;
 
 /**
  * The broker's services for links, which copy messages between sites. Protocols pass request and
  * response bodies on without decoding them. Thread-safe; blocks.
  */
+@Internal(stable = true)
 public interface LinkServices {
 
   /**

@@ -1,12 +1,14 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Sends of many messages by an operator, such as the records of a file. Blocking. */
 @FunctionalInterface
+@Internal(stable = true)
 public interface ManualSends {
 
   /**

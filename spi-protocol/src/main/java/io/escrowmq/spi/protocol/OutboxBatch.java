@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param identity identifies the rows; opaque to the broker
  * @param messages their bodies must stay valid until the append completes
  */
+@Internal
 public record OutboxBatch(
     OutboxLease lease, long sequence, Bytes identity, List<SendRequest> messages) {
 

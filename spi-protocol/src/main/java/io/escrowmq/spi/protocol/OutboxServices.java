@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.storage.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionStage;
  * exactly once ({@code docs/formats/outbox.md}). A source belongs to the first user that claims it;
  * calls of other users fail with {@link ErrorCode#NO_PERMISSION}. Thread-safe; never blocks.
  */
+@Internal
 public interface OutboxServices {
 
   /**

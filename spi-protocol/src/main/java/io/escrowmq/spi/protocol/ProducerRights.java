@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * deciding it. Every protocol uses these rules, so that a user has the same permissions in all
  * protocols.
  */
+@Internal(stable = true)
 public final class ProducerRights {
 
   private ProducerRights() {}

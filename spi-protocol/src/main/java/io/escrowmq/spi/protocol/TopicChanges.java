@@ -1,11 +1,13 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.Optional;
 
 /**
  * Changes and deletes topics, with a preview and a limit on the lost messages. Queue numbers are
  * those of the whole broker, even if the broker has several names. Blocking and thread-safe.
  */
+@Internal
 public interface TopicChanges {
 
   /** The value of {@code maxUnread} that allows any loss. */

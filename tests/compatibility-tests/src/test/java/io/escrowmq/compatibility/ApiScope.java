@@ -1,5 +1,6 @@
 package io.escrowmq.compatibility;
 
+import java.lang.classfile.AnnotationValue;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.attribute.InnerClassInfo;
@@ -53,6 +54,9 @@ final class ApiScope {
     if (model == null) {
       return true;
     }
+    if (isUnstable(model)) {
+      return false;
+    }
     return nesting(model)
         .map(nested ->
             isVisible(nested.flags())
@@ -63,6 +67,18 @@ final class ApiScope {
   /** Returns whether programs may use every type in a descriptor or generic signature. */
   boolean includesAllIn(String signature) {
     return TYPE_IN_SIGNATURE.matcher(signature).results().allMatch(it -> includes(it.group(1)));
+  }
+
+  /** Whether the type is marked {@code @Internal} without {@code stable = true}. */
+  private static boolean isUnstable(ClassModel model) {
+    return model.findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
+        .flatMap(attribute -> attribute.annotations().stream())
+        .filter(it -> it.className().equalsString("Lio/escrowmq/spi/storage/Internal;"))
+        .anyMatch(it ->
+            it.elements().stream()
+                .noneMatch(element ->
+                    element.value() instanceof AnnotationValue.OfBoolean stable
+                        && stable.booleanValue()));
   }
 
   private static Optional<InnerClassInfo> nesting(ClassModel model) {

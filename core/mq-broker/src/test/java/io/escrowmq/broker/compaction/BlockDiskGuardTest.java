@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** The disk guard of blocks, on a full engine that implements {@code statistics()} but not {@code usage()}. */
+/**
+ * The disk guard of blocks, on a full engine that implements {@code statistics()} but not {@code
+ * usage()}.
+ */
 final class BlockDiskGuardTest {
 
   private static final QueueId QUEUE = new QueueId("t", 0);
@@ -30,7 +33,8 @@ final class BlockDiskGuardTest {
   @Test
   void blocksAreRefusedWhenOnlyTheReserveIsFree() {
     assertThatThrownBy(() -> moveIntoBlock(Map.of("disk-used-percent", 97L)))
-        .isInstanceOf(StorageException.Full.class).hasMessageContaining("no room for more blocks");
+        .isInstanceOf(StorageException.Full.class)
+        .hasMessageContaining("no room for more blocks");
   }
 
   @Test
@@ -41,25 +45,41 @@ final class BlockDiskGuardTest {
 
   @Test
   void theDefaultUsageReadsTheReleasedNames() {
-    Map<String, Long> statistics = Map.of("used-bytes", 1L, "free-bytes", 2L, "disk-bytes", 8L, "disk-used-percent", 75L);
+    Map<String, Long> statistics =
+        Map.of("used-bytes", 1L, "free-bytes", 2L, "disk-bytes", 8L, "disk-used-percent", 75L);
 
-    assertThat(new FullMaintenance(statistics).usage()).isEqualTo(new StorageUsage(OptionalLong.of(1), OptionalLong.of(2), OptionalLong.of(8), OptionalLong.of(75)));
+    assertThat(new FullMaintenance(statistics).usage())
+        .isEqualTo(
+            new StorageUsage(
+                OptionalLong.of(1), OptionalLong.of(2), OptionalLong.of(8), OptionalLong.of(75)));
   }
 
   private static void moveIntoBlock(Map<String, Long> statistics) {
-    try (Storage memory = InMemoryStorage.openInline(StorageSettings.defaults(Path.of("unused")), StorageContext.system())) {
-      memory.write(WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, "a")))).toCompletableFuture().join();
-      Storage engine = new ForwardingStorage(memory) {
-        @Override
-        public Maintenance maintenance() { return new FullMaintenance(statistics); }
-      };
-      new BlockStorage(engine).modify(QUEUE, () -> false, writer -> assertThat(writer.append(1, _ -> true)).isEqualTo(1));
+    try (Storage memory =
+        InMemoryStorage.openInline(
+            StorageSettings.defaults(Path.of("unused")), StorageContext.system())) {
+      memory
+          .write(WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, "a"))))
+          .toCompletableFuture()
+          .join();
+      Storage engine =
+          new ForwardingStorage(memory) {
+            @Override
+            public Maintenance maintenance() {
+              return new FullMaintenance(statistics);
+            }
+          };
+      new BlockStorage(engine)
+          .modify(
+              QUEUE, () -> false, writer -> assertThat(writer.append(1, _ -> true)).isEqualTo(1));
     }
   }
 
   private record FullMaintenance(Map<String, Long> statistics) implements Maintenance {
     @Override
-    public StorageHealth health() { return new StorageHealth(StorageHealth.State.FULL, "the disk is full", "Free space."); }
+    public StorageHealth health() {
+      return new StorageHealth(StorageHealth.State.FULL, "the disk is full", "Free space.");
+    }
 
     @Override
     public void retain() {}
@@ -68,6 +88,8 @@ final class BlockDiskGuardTest {
     public void checkpoint() {}
 
     @Override
-    public Verification verify() { return new Verification(0, 0); }
+    public Verification verify() {
+      return new Verification(0, 0);
+    }
   }
 }

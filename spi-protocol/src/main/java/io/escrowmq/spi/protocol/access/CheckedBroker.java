@@ -16,11 +16,13 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.Internal;
 
 /**
  * A broker's services with permission checks for one caller. The broker's identity and principal
  * lookups are unchecked, because authentication depends on them. Thread-safe.
  */
+@Internal(stable = true)
 public final class CheckedBroker implements BrokerServices {
 
   private final BrokerServices unmetered;

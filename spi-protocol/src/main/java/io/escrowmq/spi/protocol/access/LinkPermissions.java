@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.Internal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the current permissions of a linked site's user on the topics and messages that the link
  * copies. Thread-safe; served from memory.
  */
+@Internal(stable = true)
 public final class LinkPermissions {
 
   /** Allows everything. For a link that this server's own settings declare. */

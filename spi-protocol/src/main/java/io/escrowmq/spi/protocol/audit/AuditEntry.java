@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.audit;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * A change that an operator made.
  *
@@ -9,4 +11,5 @@ package io.escrowmq.spi.protocol.audit;
  * @param subject the name of the affected resource
  * @param json the complete record, as described in {@code docs/formats/audit-log.md}
  */
+@Internal(stable = true)
 public record AuditEntry(long atMs, String user, String action, String subject, String json) {}

@@ -1,10 +1,12 @@
 package io.escrowmq.spi.protocol.audit;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The log of changes made by operators. Blocking and thread-safe. */
+@Internal(stable = true)
 public interface AuditLog {
 
   /** The maximum number of entries per page. */

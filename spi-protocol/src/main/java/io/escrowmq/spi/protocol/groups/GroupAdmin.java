@@ -1,10 +1,12 @@
 package io.escrowmq.spi.protocol.groups;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
 /** Reports the lag of consumer groups, and pauses groups. Blocking and thread-safe. */
+@Internal
 public interface GroupAdmin {
 
   /** Returns the status of a group. Needs no message from the archive. */

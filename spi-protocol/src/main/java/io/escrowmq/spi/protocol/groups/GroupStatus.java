@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.groups;
 
+import io.escrowmq.spi.storage.Internal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param queues in ascending order, all read queues of the topics in which the group has an offset,
  *     and the non-empty queues of its subscriptions and its retry topic
  */
+@Internal
 public record GroupStatus(
     String group,
     Optional<Instant> pausedAt,

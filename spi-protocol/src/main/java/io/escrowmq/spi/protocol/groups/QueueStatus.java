@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.groups;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param owner the id, or else the address, of the client that pulls the queue or that popped its
  *     last unacknowledged message
  */
+@Internal
 public record QueueStatus(
     QueueId queue,
     QueueBounds bounds,

@@ -1,10 +1,13 @@
 package io.escrowmq.spi.protocol.history;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * A period in which a finding was present. Times are in milliseconds since the epoch.
  *
  * @param finding the observation with the highest count
  * @param active whether the latest inspection reported the finding
  */
+@Internal
 public record FindingEpisode(
     ObservedFinding finding, long firstSeenMs, long lastSeenMs, boolean active) {}

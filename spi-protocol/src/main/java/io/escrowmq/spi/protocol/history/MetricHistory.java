@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.history;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Map;
 
@@ -7,6 +8,7 @@ import java.util.Map;
  * A broker's metrics and findings of the last seven days. Times are in milliseconds since the
  * epoch. Blocking and thread-safe.
  */
+@Internal
 public interface MetricHistory {
 
   /**

@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.history;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * A finding of the overview, as the history stores it.
  *
@@ -11,6 +13,7 @@ package io.escrowmq.spi.protocol.history;
  * @param text a description without data of messages; may be empty
  * @param page the console page with the details
  */
+@Internal
 public record ObservedFinding(
     String code,
     boolean urgent,

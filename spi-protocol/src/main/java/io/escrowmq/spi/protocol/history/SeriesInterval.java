@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.history;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * The values of a series in one interval.
  *
@@ -7,4 +9,5 @@ package io.escrowmq.spi.protocol.history;
  * @param lengthMs 1, 5, 15 or 60 minutes
  * @param observedMs the total length of the samples, to which the counts refer
  */
+@Internal
 public record SeriesInterval(long startMs, long lengthMs, long observedMs, SeriesValues values) {}

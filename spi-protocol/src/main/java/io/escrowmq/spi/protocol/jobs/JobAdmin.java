@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.jobs;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -8,6 +9,7 @@ import java.util.function.UnaryOperator;
  * The stored SQL jobs of one broker. Thread-safe. Reads are served from memory; changes block, and
  * write an audit record in the same batch.
  */
+@Internal(stable = true)
 public interface JobAdmin {
   /** The maximum number of jobs of a broker. */
   int MAX_JOBS = 50;

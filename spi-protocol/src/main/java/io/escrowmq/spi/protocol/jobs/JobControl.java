@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.jobs;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * The conditions that keep a job from running.
  *
@@ -8,6 +10,7 @@ package io.escrowmq.spi.protocol.jobs;
  *     unfinished
  * @param failure why the server has stopped the job; otherwise empty
  */
+@Internal(stable = true)
 public record JobControl(boolean stopped, boolean paused, String failure) {
   /** The value for a job that may run. */
   public static final JobControl ACTIVE = new JobControl(false, false, "");

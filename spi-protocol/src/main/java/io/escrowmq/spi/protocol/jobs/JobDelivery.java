@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.jobs;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * A sink of an SQL job: a table of the job's script whose rows are delivered to a web hook or a
  * database.
@@ -12,6 +14,7 @@ package io.escrowmq.spi.protocol.jobs;
  * @param declarations the table's current and former declarations, which only the worker
  *     interprets; empty if a release without them has stored the job
  */
+@Internal(stable = true)
 public record JobDelivery(
     String table,
     String topic,

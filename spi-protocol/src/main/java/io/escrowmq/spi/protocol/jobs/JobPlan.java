@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.jobs;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param stateSignatures for each state store, a description of its format; a new script can reuse
  *     the state only if this text is unchanged
  */
+@Internal(stable = true)
 public record JobPlan(
     List<String> inputs,
     List<String> outputs,

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.jobs;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param formerOutputs the output topics of the job's previous topology, at the time when this
  *     version was applied
  */
+@Internal(stable = true)
 public record StoredJob(
     String name,
     long version,

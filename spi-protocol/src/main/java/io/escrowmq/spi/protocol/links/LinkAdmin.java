@@ -1,9 +1,11 @@
 package io.escrowmq.spi.protocol.links;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 
 /** Shows and repairs the links of one broker. Changes are audited. Thread-safe; blocks. */
+@Internal(stable = true)
 public interface LinkAdmin {
 
   /** Returns all linked sites, in name order. */

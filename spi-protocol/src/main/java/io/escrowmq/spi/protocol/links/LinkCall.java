@@ -1,6 +1,9 @@
 package io.escrowmq.spi.protocol.links;
 
+import io.escrowmq.spi.storage.Internal;
+
 /** The requests that one site sends to another; {@code docs/formats/links.md} has their bodies. */
+@Internal(stable = true)
 public enum LinkCall {
   DESCRIBE(30_010),
   OPEN(30_011),

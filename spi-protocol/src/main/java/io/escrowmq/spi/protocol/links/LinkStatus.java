@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.links;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param error the reason why this server cannot reach the site; otherwise empty
  * @param server the site's last report about itself
  */
+@Internal(stable = true)
 public record LinkStatus(
     String site,
     boolean declaredHere,

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.messages;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
  * other topics, and each message names its origin. In any other topic, the origin properties are
  * ignored. Stateless.
  */
+@Internal(stable = true)
 public final class MessageOrigin {
 
   /**

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.messages;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * permission to read. The placeholder keeps only the message's position and time, plus the reason,
  * so that a caller browsing a queue can move past the message. Stateless.
  */
+@Internal(stable = true)
 public final class Withheld {
 
   private static final String REASON = "EMQ_WITHHELD";

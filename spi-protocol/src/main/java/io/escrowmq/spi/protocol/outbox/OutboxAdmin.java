@@ -1,8 +1,10 @@
 package io.escrowmq.spi.protocol.outbox;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 
 /** The operators' access to the outbox relays of one broker. Thread-safe; blocks. */
+@Internal
 public interface OutboxAdmin {
 
   /** Returns the relays, sorted by source. */

@@ -1,8 +1,10 @@
 package io.escrowmq.spi.protocol.outbox;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 
 /** The outcome of one request that appends a batch. */
+@Internal
 public sealed interface OutboxAppendResult {
 
   /**

@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.outbox;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * A relay's right to send the rows of one outbox table.
  *
@@ -10,6 +12,7 @@ package io.escrowmq.spi.protocol.outbox;
  * @param brokerNameIndex the index of the addressed name, if the broker has several names. A relay
  *     treats each name as a broker, so each name has its own position
  */
+@Internal
 public record OutboxLease(
     String source, long epoch, String holder, String user, int brokerNameIndex) {
 

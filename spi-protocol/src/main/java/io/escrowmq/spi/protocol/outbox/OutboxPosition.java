@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.outbox;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Internal;
 
 /**
  * A broker's durable state of one source.
@@ -9,6 +10,7 @@ import io.escrowmq.spi.storage.Bytes;
  * @param lastBatchSequence the sequence of the last stored batch; 0 if there is none
  * @param lastBatch the identity of that batch; empty if there is none
  */
+@Internal
 public record OutboxPosition(
     long epoch, String holder, long sequence, long lastBatchSequence, Bytes lastBatch) {
 

@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.outbox;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * The state of a whole outbox table, as its relay reports it to every broker.
  *
@@ -9,6 +11,7 @@ package io.escrowmq.spi.protocol.outbox;
  * @param rejectedRows the rows that stay in the table until they are resent or discarded
  * @param error the reason why rows are not being sent; empty if there is none
  */
+@Internal
 public record OutboxReport(
     String description, long waitingRows, long oldestAgeMs, long rejectedRows, String error) {
 

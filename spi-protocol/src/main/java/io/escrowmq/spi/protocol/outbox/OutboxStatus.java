@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.outbox;
 
+import io.escrowmq.spi.storage.Internal;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  *     since the epoch
  * @param silent whether the broker has served for {@link #SILENCE_TIMEOUT} without a report
  */
+@Internal
 public record OutboxStatus(
     OutboxLease lease, OutboxReport report, long reportedAtMs, boolean silent) {
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.quotas;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Map;
 
@@ -7,6 +8,7 @@ import java.util.Map;
  * The quotas of one broker. A change is durable, audited and in force on return. Blocking and
  * thread-safe.
  */
+@Internal(stable = true)
 public interface QuotaAdmin {
 
   /**

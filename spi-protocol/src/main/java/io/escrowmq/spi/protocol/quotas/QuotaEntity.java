@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.quotas;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.Locale;
 
 /**
@@ -7,6 +8,7 @@ import java.util.Locale;
  *
  * @param name empty for the default, which applies to each user or topic separately
  */
+@Internal(stable = true)
 public record QuotaEntity(Type type, String name) implements Comparable<QuotaEntity> {
 
   /** The type of an entity. */

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.quotas;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -8,6 +9,7 @@ import java.util.Map;
  *
  * @param values each from 1 to {@link #MAX_VALUE}, or {@link #UNLIMITED}
  */
+@Internal(stable = true)
 public record QuotaLimits(Map<QuotaKind, Long> values) {
 
   /** Exempts an entity from the default's limit. */

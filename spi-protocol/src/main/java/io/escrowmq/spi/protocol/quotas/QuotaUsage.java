@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.quotas;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * The use of one limit on one broker. The totals begin again after ten minutes without traffic.
  *
@@ -10,6 +12,7 @@ package io.escrowmq.spi.protocol.quotas;
  * @param delayed the number of times that this limit delayed a request or a delivery
  * @param refused the number of requests that this limit refused
  */
+@Internal(stable = true)
 public record QuotaUsage(
     QuotaEntity entity,
     QuotaKind kind,

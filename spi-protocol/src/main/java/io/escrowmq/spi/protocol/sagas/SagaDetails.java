@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.sagas;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param payloads the payloads of each step, in step order
  * @param notes the last 50 history entries, oldest first
  */
+@Internal(stable = true)
 public record SagaDetails(
     SagaEntry entry, List<Payloads> payloads, List<Note> notes, Optional<Proposal> proposal) {
   /** The maximum number of characters shown of a command or a reply. */

@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol.sagas;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * An operator's manual action on a saga: a retry, a forced compensation, or a reply on behalf of a
  * step.
@@ -7,6 +9,7 @@ package io.escrowmq.spi.protocol.sagas;
  * @param step the step that is answered manually; empty for other actions
  * @param answer the JSON reply for {@link Kind#DONE}; otherwise empty
  */
+@Internal(stable = true)
 public record SagaWish(Kind kind, String step, String answer) {
   /** The kind of action. The names are stored. */
   public enum Kind {

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.security;
 
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * topic has been checked. Deliveries to consumers do not. Thread-safe. The default methods restrict
  * and audit nothing.
  */
+@Internal
 public interface BodyAccess {
   /** The access without authentication. */
   BodyAccess UNRESTRICTED = new BodyAccess() {};

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.security;
 
 import io.escrowmq.spi.protocol.security.ResourcePattern.Match;
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
  * Detects ACL entries that are well-formed but would not match as intended, such as one with a
  * misplaced wildcard. Stateless.
  */
+@Internal(stable = true)
 public final class EntryValidator {
 
   private static final Set<Action> DEVICE_ACTIONS = Set.of(Action.PUB, Action.SUB, Action.ALL);

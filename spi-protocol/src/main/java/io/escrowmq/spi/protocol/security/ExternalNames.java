@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.security;
 
+import io.escrowmq.spi.storage.Internal;
 import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import javax.naming.ldap.LdapName;
  * Builds the names of operators who log in through LDAP or OpenID Connect: {@code sso/} followed by
  * the account's name in lower case. Audit records and the four-eyes rule use these names.
  */
+@Internal(stable = true)
 public final class ExternalNames {
 
   /**

@@ -2,11 +2,13 @@ package io.escrowmq.spi.protocol.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
 /** Splits device paths into levels, and encodes a level as a topic or group name. Stateless. */
+@Internal(stable = true)
 public final class PathLevels {
 
   /** The wildcard for a single level. */

@@ -4,6 +4,7 @@ import static io.escrowmq.spi.protocol.security.PathLevels.ALL;
 import static io.escrowmq.spi.protocol.security.PathLevels.ONE;
 
 import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
+import io.escrowmq.spi.storage.Internal;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * sample is built by replacing the filter's wildcards with the levels of an ACL entry. A {@code +}
  * that remains in a sample stands for any level that no entry names.
  */
+@Internal(stable = true)
 public final class PathPermissions {
 
   private final Principal user;

@@ -1,11 +1,13 @@
 package io.escrowmq.spi.protocol.security;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.Optional;
 
 /**
  * Decides whether a proposal still counts under the four-eyes rule, for transactions and sagas.
  * Stateless.
  */
+@Internal
 public final class ProposalValidity {
   private ProposalValidity() {}
 

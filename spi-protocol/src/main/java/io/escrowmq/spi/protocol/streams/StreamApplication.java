@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.streams;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.StreamLimits;
@@ -21,6 +22,7 @@ import java.util.Map;
  * @param stall the reason and remedy if an instance reports that the watermark does not advance;
  *     otherwise empty
  */
+@Internal(stable = true)
 public record StreamApplication(
     ApplicationRow row,
     List<String> instances,

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.streams;
 
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * The admin service for one broker's stream applications: status, resuming failed tasks, and reset.
  * Thread-safe and blocking.
  */
+@Internal(stable = true)
 public interface StreamDesk {
   /** Lists the applications in name order. */
   List<StreamApplication> list();

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.transactions;
 
+import io.escrowmq.spi.storage.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Optional;
  * the cluster's. Blocking and thread-safe. A value out of range causes a {@link
  * io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
+@Internal(stable = true)
 public interface CheckRulesDesk {
 
   /** Returns the overrides of all groups and topics. */

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.transactions;
 
+import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,6 +8,7 @@ import java.util.Optional;
  * Shows which committed transactions are still invisible, because an earlier ordered transaction is
  * undecided. Blocking and thread-safe.
  */
+@Internal
 public interface OrderingWaits {
 
   /** The maximum size of the result of {@link #blockers}. */

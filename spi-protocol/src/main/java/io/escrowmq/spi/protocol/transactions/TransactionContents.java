@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.transactions;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * Shows the messages of undecided transactions to the operators that decide them. Blocking and
  * thread-safe.
  */
+@Internal(stable = true)
 public interface TransactionContents {
 
   /**

@@ -1,8 +1,10 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.OwnCommand;
 
 /** Thrown when a copy fails or differs from its source. The target is then unusable. */
+@Internal(stable = true)
 public final class CopyFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

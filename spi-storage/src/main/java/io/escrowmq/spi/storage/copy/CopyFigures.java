@@ -1,5 +1,7 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * The statistics of a copy or comparison of two stores: how much data of each kind was processed.
  *
@@ -10,6 +12,7 @@ package io.escrowmq.spi.storage.copy;
  * @param decisions the retained decisions about holds
  * @param rows the table rows
  */
+@Internal(stable = true)
 public record CopyFigures(
     long queues, long messages, long messageBytes, long holds, long decisions, long rows) {
 

@@ -1,10 +1,13 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.Internal;
+
 /**
  * Receives the progress of a copy. Called frequently on the copying thread, so implementations
  * should be cheap.
  */
 @FunctionalInterface
+@Internal(stable = true)
 public interface CopyListener {
 
   /** Total of a step whose size is known only at its end. */

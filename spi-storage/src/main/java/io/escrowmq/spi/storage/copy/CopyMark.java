@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.copy;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreReads;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionException;
  * after all other data is durable and has been compared. A store that has the row must not be
  * served.
  */
+@Internal(stable = true)
 public final class CopyMark {
 
   /** The table that holds the mark. A store copy skips this table. */

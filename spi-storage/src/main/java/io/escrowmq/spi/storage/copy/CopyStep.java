@@ -1,6 +1,9 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.Internal;
+
 /** The steps of a copy, in order. */
+@Internal(stable = true)
 public enum CopyStep {
   MESSAGES,
   HOLDS,

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.copy;
 
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * Reads two stores completely and finds the first difference, ignoring positions and row versions.
  * Neither store may be written during the comparison. Single-use, blocking and not thread-safe.
  */
+@Internal(stable = true)
 public final class StoreComparison {
 
   private static final ReadLimits PAGE = new ReadLimits(1024, 1 << 20);

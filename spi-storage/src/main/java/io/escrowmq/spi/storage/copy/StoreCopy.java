@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
@@ -28,6 +29,7 @@ import java.util.PriorityQueue;
  * oldest first. The merge buffers {@link #READ_AHEAD_BYTES} for all queues together, but at least
  * one message per queue.
  */
+@Internal(stable = true)
 public final class StoreCopy {
 
   /** The total read-ahead of all queues. */

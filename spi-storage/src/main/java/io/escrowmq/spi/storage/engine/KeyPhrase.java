@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.engine;
 
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * A key with spaces, such as a printed IBAN. The property KEYS is indexed word by word, so a search
  * looks up one word and checks the others.
  */
+@Internal
 public record KeyPhrase(List<String> words) {
   private static final int MAX_PROBED_WORDS = 8;
   private static final int MIN_PROBE_LIMIT = 32;

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.engine;
 
 import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Storage;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * last page means that no tier has such a message: a search that cannot be completed throws. Use
  * the local index alone where a request must not wait for the bucket. Thread-safe; blocks.
  */
+@Internal
 public final class TieredIndex implements MessageIndex {
 
   /** The number of consecutive empty pages after which a search of the archive is refused. */

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.engine;
 
 import io.escrowmq.spi.storage.AppendListener;
 import io.escrowmq.spi.storage.FileRange;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * A log that serves old messages from a second tier, such as an archive, and newer messages from
  * the engine's log. Queues and appends are the same as in the engine's log.
  */
+@Internal(stable = true)
 public interface TieredLog extends MessageLog {
 
   /** Returns the engine's log. */

@@ -1,9 +1,9 @@
 package io.escrowmq.job.worker.delivery;
 
+import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.StoredMessage;
-import io.escrowmq.spi.protocol.jobs.OriginalPlace;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;

@@ -4,9 +4,9 @@ import static io.escrowmq.job.worker.delivery.DeliveryFixture.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.StoredMessage;
-import io.escrowmq.spi.protocol.jobs.OriginalPlace;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;

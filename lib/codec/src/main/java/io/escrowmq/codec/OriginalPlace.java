@@ -1,4 +1,4 @@
-package io.escrowmq.spi.protocol.jobs;
+package io.escrowmq.codec;
 
 import java.util.Optional;
 
