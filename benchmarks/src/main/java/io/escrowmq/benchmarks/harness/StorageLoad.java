@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.harness;
 
+import io.escrowmq.database.store.StoreStatistics;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
@@ -80,7 +81,7 @@ public final class StorageLoad {
 
   /** Returns the number of commit batches that the JDBC engine has written. */
   public static long commitCount(Storage storage) {
-    return storage.maintenance().statistics().getOrDefault("groups-written", 0L);
+    return storage.maintenance().statistics().getOrDefault(StoreStatistics.GROUPS_WRITTEN, 0L);
   }
 
   public static Storage open(

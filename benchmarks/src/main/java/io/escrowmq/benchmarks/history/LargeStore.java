@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.history;
 
+import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.history.StoredHistory;
@@ -95,8 +96,8 @@ final class LargeStore implements AutoCloseable {
     ToLongFunction<String> figure = name -> Objects.requireNonNull(statistics.get(name), name);
     return new HistorySize(
         figure.applyAsLong(BrokerStatistics.HISTORY_BYTES),
-        figure.applyAsLong("views-file-bytes"),
-        figure.applyAsLong("applied-position"));
+        figure.applyAsLong(LogViews.FILE_BYTES),
+        figure.applyAsLong(LogViews.APPLIED_POSITION));
   }
 
   private static SeriesValues randomValues(Random random) {

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.commitlog;
 
+import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
@@ -114,7 +115,7 @@ record CommitLogMaintenance(
     statistics.put("spare-bytes", segments.spares().sizeBytes());
     statistics.put("segments-recycled", segments.recycledCount());
     statistics.put("durable-position", thread.device().durable());
-    statistics.put("applied-position", thread.committer().applied());
+    statistics.put(LogViews.APPLIED_POSITION, thread.committer().applied());
     statistics.put("checkpoint-position", thread.checkpointed());
     statistics.put("syncs", thread.device().syncs());
     statistics.put("batches", thread.committer().batches());

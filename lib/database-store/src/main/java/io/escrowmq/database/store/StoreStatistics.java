@@ -11,6 +11,9 @@ import java.util.Map;
 /** The gauges and counters that every store in a database reports. */
 public final class StoreStatistics {
 
+/** The name of the statistic with the number of group commits. */
+public static final String GROUPS_WRITTEN = "groups-written";
+
   private StoreStatistics() {}
 
   /** Returns a modifiable map. */
@@ -22,7 +25,7 @@ public final class StoreStatistics {
     statistics.put(StorageUsage.USED_BYTES, counters.visibleBytes);
     statistics.put("holds", counters.holds);
     statistics.put("queues", (long) heads.size());
-    statistics.put("groups-written", counters.lastGroup);
+    statistics.put(GROUPS_WRITTEN, counters.lastGroup);
     statistics.put("pending-bytes", jobs.pendingBytes());
     statistics.put("tail-cache-bytes", tail.bytes());
     statistics.put("tail-cache-hits-total", tail.hits());
