@@ -1,6 +1,5 @@
 package io.escrowmq.benchmarks.history;
 
-import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.history.StoredHistory;
@@ -15,6 +14,7 @@ import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

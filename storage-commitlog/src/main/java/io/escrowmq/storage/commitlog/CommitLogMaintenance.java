@@ -1,6 +1,5 @@
 package io.escrowmq.storage.commitlog;
 
-import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
@@ -14,6 +13,7 @@ import io.escrowmq.storage.commitlog.log.LogScanner;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogSegments;
 import io.escrowmq.storage.commitlog.log.RecordReader;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

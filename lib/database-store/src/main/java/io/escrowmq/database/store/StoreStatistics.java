@@ -11,8 +11,8 @@ import java.util.Map;
 /** The gauges and counters that every store in a database reports. */
 public final class StoreStatistics {
 
-/** The name of the statistic with the number of group commits. */
-public static final String GROUPS_WRITTEN = "groups-written";
+  /** The name of the statistic with the number of group commits. */
+  public static final String GROUPS_WRITTEN = "groups-written";
 
   private StoreStatistics() {}
 

@@ -17,11 +17,11 @@ import java.util.function.LongUnaryOperator;
  */
 public final class LogViews implements AutoCloseable {
 
-/** The name of the statistic with the log position that the views have reached. */
-public static final String APPLIED_POSITION = "applied-position";
+  /** The name of the statistic with the log position that the views have reached. */
+  public static final String APPLIED_POSITION = "applied-position";
 
-/** The name of the statistic with the size of the views' files. */
-public static final String FILE_BYTES = "views-file-bytes";
+  /** The name of the statistic with the size of the views' files. */
+  public static final String FILE_BYTES = "views-file-bytes";
 
   private static final long MAX_UNFLUSHED_BYTES = HeapScaling.scale(64L << 20);
 
@@ -253,10 +253,14 @@ public static final String FILE_BYTES = "views-file-bytes";
 
   public Map<String, Long> statistics() {
     return Map.of(
-        "views-memory-bytes", store.memoryBytes(),
-        FILE_BYTES, store.fileBytes(),
-        "queues-loaded", (long) queuesView.loaded(),
-        "holds", holdsView.counts().values().stream().mapToLong(Long::longValue).sum());
+        "views-memory-bytes",
+        store.memoryBytes(),
+        FILE_BYTES,
+        store.fileBytes(),
+        "queues-loaded",
+        (long) queuesView.loaded(),
+        "holds",
+        holdsView.counts().values().stream().mapToLong(Long::longValue).sum());
   }
 
   /** Closes the database. Changes since the last checkpoint are rebuilt from the log. */
