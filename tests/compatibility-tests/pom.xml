@@ -20,8 +20,6 @@
     <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
     <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
-    <!-- For StoreWriter: a PostgreSQL server of the same release as pg_dump. If empty, one is started. -->
-    <stores.postgres />
     <stores.version>next</stores.version>
   </properties>
 
@@ -239,7 +237,6 @@
         <configuration>
           <systemPropertyVariables>
             <escrowmq.server.jar>${escrowmq.server.jar}</escrowmq.server.jar>
-            <stores.postgres>${stores.postgres}</stores.postgres>
             <stores.version>${stores.version}</stores.version>
             <!-- The client's own log, which by default goes to the home directory. -->
             <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
@@ -249,4 +246,54 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For ./mq release: records this module's baselines in a build that skips all other tests, and writes StoreWriter's class path. -->
+      <id>baselines</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>baselines</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>ApiWriter,ProtocolBaselinesIT</test>
+                  <excludedGroups>none</excludedGroups>
+                  <systemPropertyVariables>
+                    <escrowmq.promises.add>true</escrowmq.promises.add>
+                    <api.release>${project.version}</api.release>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeTypes>jar</includeTypes>
+                  <outputFile>${project.build.directory}/class-path</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

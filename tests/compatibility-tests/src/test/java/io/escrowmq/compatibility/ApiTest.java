@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -38,8 +39,8 @@ final class ApiTest {
   private static final Set<String> WITHOUT_API =
       Set.of("escrowmq-bom", "escrowmq-openmessaging-core");
 
-  /** The libraries that no release has. Remove a library when its first baseline is recorded. */
-  private static final Set<Api> UNRELEASED = Set.of(Api.OUTBOX);
+  /** The first release of each new library. The library has no baseline until that release. */
+  private static final Map<Api, String> FIRST_RELEASES = Map.of(Api.OUTBOX, "1.0.0");
 
   @Test
   void everyLibraryForApplicationsIsChecked() throws IOException {
@@ -62,8 +63,8 @@ final class ApiTest {
     List<Path> baselines =
         Api.releases().stream().map(api::baseline).filter(Files::exists).toList();
     assertThat(baselines.isEmpty())
-        .as("%s has no baseline exactly if it is in UNRELEASED", api.artifact())
-        .isEqualTo(UNRELEASED.contains(api));
+        .as("%s has no baseline exactly if its entry in FIRST_RELEASES is not yet recorded", api.artifact())
+        .isEqualTo(FIRST_RELEASES.containsKey(api) && !Api.releases().contains(FIRST_RELEASES.get(api)));
     for (Path baseline : baselines) {
       compare(api, baseline, built);
     }

@@ -8,8 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Writes the baselines of one release for {@link ApiTest}. No build runs this class; {@code
- * CONTRIBUTING.md} has the command. The system property {@code api.release} names the release, and
+ * Writes the baselines of one release for {@link ApiTest}. Only {@code ./mq release} runs this class. The system property {@code api.release} names the release, and
  * {@code api.tree} its compiled source tree if that is not this one.
  */
 final class ApiWriter {

@@ -3,7 +3,7 @@ package io.escrowmq.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
-import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.Writer;
@@ -14,6 +14,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,25 +24,51 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Writes the stores that {@link StoredDataIT} opens, with the server of a given jar. Not part of a
- * build: run it once for a release that changes a stored format, before the change. Each store
- * takes two minutes, because it waits for two retention passes.
+ * Writes the stores that {@link StoredDataIT} opens. {@code ./mq release} runs {@link #main}. Each
+ * store takes two minutes, because it waits for two retention passes. The stores on databases need
+ * Debian's PostgreSQL and an installed MariaDB, with their dump programs.
+ *
+ * <p>This command records one engine's store between releases, with the server of a given jar:
  *
  * <pre>
- * mvn package -pl :compatibility-tests -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=StoreWriter -Descrowmq.server.jar=RELEASE/mq-server.jar -Dstores.version=0.2
+ * mvn package -pl :compatibility-tests -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=StoreWriter -Descrowmq.server.jar=COMMIT/mq-server.jar -Dstores.version=COMMIT -Dstores.engine=raft
  * </pre>
  *
- * <p>Run it with a clock that is a year behind, if you can: then everything in the store that has a
- * time is due on whatever machine opens it. One way is to put {@code FAKETIME_DONT_FAKE_MONOTONIC=1
- * faketime -m -f -500d} before the command. The store on MariaDB needs an installed server and
- * {@code mariadb-dump}.
- *
- * <p>On PostgreSQL it takes {@code pg_dump} in the release of the server, or an older server that
- * {@code -Dstores.postgres} names with a URL of its empty schema {@code mq}. That holds one store:
- * {@code -Dstores.engine=postgresql-plain} writes only that of one engine.
+ * <p>Set the clock back as {@code tools/packaging/release.sh} does, so that everything in the store
+ * that has a time is due on every machine.
  */
 final class StoreWriter {
-  private static final Path RESOURCES = Path.of("src", "test", "resources", "stores");
+  private static final Path STORES = Path.of("src", "test", "resources", "stores", System.getProperty("stores.version", "next"));
+
+  /** Writes all missing stores concurrently, because the writers mostly wait. */
+  public static void main(String[] arguments) {
+    AtomicBoolean failed = new AtomicBoolean();
+    try (ExecutorService writers = Executors.newCachedThreadPool()) {
+      for (Engine engine : engines().filter(it -> !Files.exists(packed(it))).toList()) {
+        writers.execute(() -> {
+          try {
+            Path scratch = Files.createTempDirectory(Path.of("target"), engine.title() + "-");
+            new StoreWriter().write(engine, scratch.toAbsolutePath());
+            System.err.println("recorded " + engine.title());
+          } catch (Exception | AssertionError e) {
+            failed.set(true);
+            new IllegalStateException("cannot record " + engine.title(), e).printStackTrace();
+          }
+        });
+      }
+    }
+    // The official client leaves threads that would keep the JVM alive.
+    System.exit(failed.get() ? 1 : 0);
+  }
+
+  private static Path packed(Engine engine) {
+    return STORES.resolve(engine.title() + ".zip");
+  }
+
+  private static Path postgresPrograms() throws IOException {
+    return ReplicatedPostgres.programs()
+        .orElseThrow(() -> new IOException("PostgreSQL is missing: apt-get install postgresql"));
+  }
 
   static Stream<Engine> engines() {
     String wanted = System.getProperty("stores.engine", "");
@@ -59,13 +88,9 @@ final class StoreWriter {
       write(engine, scratch, "");
       return;
     }
-    String given = System.getProperty("stores.postgres", "");
-    if (!given.isEmpty()) {
-      write(engine, scratch, given);
-      return;
-    }
-    try (DevPostgres postgres = DevPostgres.start()) {
-      write(engine, scratch, postgres.url("mq"));
+    // The embedded PostgreSQL has no pg_dump, and an installed one refuses a newer server.
+    try (ReplicatedPostgres postgres = new ReplicatedPostgres(postgresPrograms(), false)) {
+      write(engine, scratch, postgres.primaryUrl("mq"));
     }
   }
 
@@ -110,16 +135,18 @@ final class StoreWriter {
     } else if (engine == Engine.MARIADB) {
       dumpMariaDb(database, folder.resolve("dump.sql"));
     }
-    Path version = RESOURCES.resolve(System.getProperty("stores.version", "next"));
-    Files.createDirectories(version);
+    Files.createDirectories(STORES);
     Files.deleteIfExists(folder.resolve("data.log"));
-    PackedStore.pack(folder, version.resolve(engine.title() + ".zip"));
+    Path store = scratch.resolve("store.zip");
+    PackedStore.pack(folder, store);
     if (engine == Engine.COMMITLOG) {
       // Once more, with the backup in place of the store.
       Files.move(data.resolve("commitlog"), scratch.resolve("commitlog"));
       Files.move(scratch.resolve("backups"), data.resolve("backups"));
-      PackedStore.pack(folder, version.resolve(StoredDataIT.BACKUP));
+      PackedStore.pack(folder, STORES.resolve(StoredDataIT.BACKUP));
     }
+    // Last, because main skips an engine whose file exists.
+    Files.move(store, packed(engine));
   }
 
   private static void prepare(Path folder, List<String> settings) throws Exception {
@@ -146,7 +173,8 @@ final class StoreWriter {
   /** The whole database as statements that any connection can execute. */
   private static void dump(String url, Path file) throws IOException, InterruptedException {
     String libpq = url.substring("jdbc:".length()).replaceAll("&currentSchema=.*", "");
-    runInto(file, "pg_dump", "--inserts", "--no-owner", "--no-privileges", "--dbname", libpq);
+    String program = postgresPrograms().resolve("pg_dump").toString();
+    runInto(file, program, "--inserts", "--no-owner", "--no-privileges", "--dbname", libpq);
   }
 
   /** Dumps the database with the cluster tables, and the database of the only shard. */

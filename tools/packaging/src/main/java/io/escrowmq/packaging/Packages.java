@@ -44,6 +44,9 @@ public final class Packages implements Callable<Integer> {
   @Option(names = "--no-image", description = "Writes no container image")
   private boolean noImage;
 
+  @Option(names = "--libraries", hidden = true, description = "A Maven repository to pack")
+  private @Nullable Path libraries;
+
   private Packages() {}
 
   public static void main(String[] args) {
@@ -95,6 +98,11 @@ public final class Packages implements Callable<Integer> {
         InstallationLayout.createPlugin(sources, "ignite", scratch.resolve("ignite")),
         "ignite",
         written.getLast());
+    if (libraries != null) {
+      written.add(dist.resolve(name + "-maven.tar.gz"));
+      TarArchive.write(
+          new InstallationLayout(libraries, sources), name + "-maven", written.getLast());
+    }
     written.add(dist.resolve(name + "-" + BillOfMaterials.FILE));
     Files.copy(layout.folder().resolve(BillOfMaterials.FILE), written.getLast());
     Files.write(dist.resolve("SHA256SUMS"), sums(written));

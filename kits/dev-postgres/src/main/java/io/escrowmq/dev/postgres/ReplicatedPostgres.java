@@ -82,6 +82,13 @@ public final class ReplicatedPostgres implements AutoCloseable {
         ports.get(1));
   }
 
+  /** Returns the JDBC URL of a schema on the current primary alone, and creates the schema. */
+  public String primaryUrl(String schema) throws SQLException {
+    sql("create schema if not exists " + schema);
+    return "jdbc:postgresql://127.0.0.1:%s/postgres?user=postgres&currentSchema=%s"
+        .formatted(ports.get(primary), schema);
+  }
+
   /** Stops the replication to the standby. */
   public void cutOffStandby() throws Exception {
     sql(1 - primary, "alter system set primary_conninfo = ''");

@@ -1,0 +1,91 @@
+# ./mq release. Sourced by the source tree's command, whose functions and variables it uses.
+# The release is built in a clone, so that it contains nothing of earlier builds, and a failure leaves the source tree unchanged.
+
+COMPATIBILITY=tests/compatibility-tests
+
+check_release() {
+  number='(0|[1-9][0-9]*)'
+  [ "$(printf '%s\n' "$1" | grep -Ecvx "$number\\.$number\\.$number")" = 0 ] ||
+    die "release: '$1' is not a version; write three numbers, such as 1.2.0"
+  [ ! -e "$ROOT/$COMPATIBILITY/src/test/resources/api/$1" ] ||
+    die "release: the baselines of $1 are already recorded; choose a higher version"
+  [ "$(printf '%s\n' "$1" "$VERSION" | sort -t . -k 1,1n -k 2,2n -k 3,3n | tail -1)" = "$1" ] ||
+    die "release: $1 is lower than $VERSION, the version of this tree; choose a higher version"
+  changes=$(git -C "$ROOT" status --porcelain) || die "release: $ROOT is not a Git working tree; run the command in a clone"
+  [ -z "$changes" ] || die "release: the tree has uncommitted changes; commit or remove them:
+$changes"
+  grep -q "^## $1 (" "$ROOT/CHANGELOG.md" || die "release: CHANGELOG.md has no heading '## $1 (DATE)'; add the section and commit it"
+  { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
+    die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime postgresql mariadb-server"
+}
+
+# Writes the release's version into the poms, and into the manual's dependencies, file names and sample output.
+set_version() {
+  old=$(echo "$VERSION" | sed 's/\./\\./g')
+  git grep -lF "$VERSION" -- '*pom.xml' README.md 'docs/*.md' ':!docs/operating/upgrading.md' | xargs sed -E -i \
+    -e "/<groupId>io\\.escrowmq</,/<version>|<\\/dependency>/s/<version>$old</<version>$release</" \
+    -e "s/(escrowmq[-_:]|escrowmq\\.version>|version=|\"version\":\")$old/\\1$release/g"
+}
+
+# Builds everything, deploys the libraries into a folder, and records all baselines except the stores.
+build_release() {
+  others=migration,storage-check,job-worker,storage-ignite,packaging,architecture-tests,compatibility-tests
+  rm -rf target/libraries "$COMPATIBILITY/src/test/resources/api/$release"
+  maven mq-release.log show_build -T 1C -Dquick -Papplications,javadoc,baselines -Dmaven.install.skip=true \
+    "-DaltDeploymentRepository=release::file:$ROOT/target/libraries" \
+    -pl "$(projects "$LIBRARIES,$PLUGIN_LIBRARIES,$others")" -am deploy || { show_errors >&2; echo "the whole log is $log" >&2; return 1; }
+  [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
+  # shellcheck disable=SC2046
+  (cd target/libraries/io/escrowmq && rm -rf dev-* $(echo "$others" | tr , ' '))
+}
+
+write_packages() {
+  "$JAVA_HOME/bin/java" -Xmx512m -XX:+UseSerialGC -jar tools/packaging/target/packaging.jar --tree "$ROOT" --libraries target/libraries "$@" >/dev/null
+}
+
+# The clock is set back, so that the stored delays and leases have expired on every machine that opens the stores.
+write_stores() (
+  cd "$COMPATIBILITY" || exit
+  # Only the library is used: the command faketime shares a semaphore that PostgreSQL's account cannot open.
+  # shellcheck disable=SC2086
+  LD_PRELOAD=$(faketime -m -f +0 printenv LD_PRELOAD) FAKETIME=-500d FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1 \
+    FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 LC_ALL=C.UTF-8 \
+    "$JAVA_HOME/bin/java" $JAVA_FLAGS -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "target/test-classes:$(cat target/class-path)" \
+    "-Descrowmq.server.jar=$ROOT/mq-server/target/mq-server.jar" "-Dstores.version=$release" -Drocketmq.log.root=target/client-logs \
+    -Drocketmq.log.level=warn io.escrowmq.compatibility.StoreWriter >"$ROOT/target/mq-stores.log"
+)
+
+# step TITLE FUNCTION ARGS...: runs the function, unless an earlier run for this commit and version has completed it.
+step() {
+  title=$1; shift
+  [ "$(cat "target/done-$1" 2>/dev/null)" != "$*" ] || return 0
+  echo "$title" >&2
+  "$@" || die "release: $title failed. The source tree is unchanged, and the same command continues at this step"
+  echo "$*" >"target/done-$1"
+}
+
+# release VERSION [--base TAR]
+release() {
+  case "$#:${2:-}" in
+    1:) ;;
+    3:--base) [ -r "$3" ] || die "release: --base: $3 cannot be read"; set -- "$1" --base "$(realpath "$3")" ;;
+    *) die "release: the arguments are VERSION [--base TAR]; try $MQ_COMMAND release --help" ;;
+  esac
+  release=$1; shift
+  check_release "$release"
+  find_java javac
+  tree=$ROOT
+  ROOT=$tree/target/release/$release-$(git -C "$tree" rev-parse --short HEAD)
+  [ -d "$ROOT/target" ] || { rm -rf "$tree/target/release" && git -c advice.detachedHead=false clone -q "$tree" "$ROOT"; } ||
+    die "release: cannot clone the tree into $ROOT"
+  mkdir -p "$ROOT/target" && cd "$ROOT" || exit 1
+  step "setting the version" set_version
+  step "building, and recording the API, the promises and the protocols" build_release
+  step "writing the packages" write_packages "$@"
+  step "recording the stores" write_stores
+  rm -rf "$tree/target/dist" && cp -R target/dist "$tree/target/dist" && git add -A &&
+    git diff-index --cached --binary HEAD | git -C "$tree" apply --whitespace=nowarn || die "release: cannot copy the results from $ROOT"
+  cd "$tree" && rm -rf target/release
+  ls -1 "$tree"/target/dist/*
+  echo "EscrowMQ $release is built, and nothing is published. Commit the changed files: they contain its version and its baselines."
+}

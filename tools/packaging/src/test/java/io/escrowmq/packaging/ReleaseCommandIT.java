@@ -1,0 +1,114 @@
+package io.escrowmq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.packaging.Commands.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how {@code ./mq release} and {@code ./mq install} handle versions, in a small tree. */
+final class ReleaseCommandIT {
+
+  private static final String POM =
+      """
+      <project>
+        <groupId>io.escrowmq</groupId>
+        <version>%s</version>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+        </dependency>
+        <dependency>
+          <groupId>org.example</groupId>
+          <version>1.9.0</version>
+        </dependency>
+      </project>
+      """;
+
+  @TempDir private Path tree;
+
+  @BeforeEach
+  void createTree() throws Exception {
+    for (String script :
+        List.of("mq", "tools/packaging/release.sh", "tools/packaging/src/main/dist/lib/mq.sh")) {
+      write(script, Files.readString(Commands.tree().resolve(script)));
+    }
+    write("pom.xml", POM.formatted("1.9.0"));
+    write("docs/installing.md", "escrowmq-1.9.0.tar.gz, since 1.9.0\n");
+    write("CHANGELOG.md", "## 1.9.0 (2027-01-01)\n");
+    write("tests/compatibility-tests/src/test/resources/api/1.9.0/spi-storage.zip", "");
+    shell(
+        "git init -q && git add -A && git -c user.name=test -c user.email=test@example.org"
+            + " -c commit.gpgsign=false commit -q -m test");
+  }
+
+  @Test
+  void refusesAWrongVersionBeforeItBuilds() throws Exception {
+    for (String bad : List.of("", "2.0", "v2.0.0", "2.0.0-SNAPSHOT", "02.0.0", "2.0.0\nx")) {
+      assertThat(refusal(bad)).contains("is not a version");
+    }
+    assertThat(refusal("1.9.0")).contains("already recorded");
+    assertThat(refusal("1.8.10")).contains("lower than 1.9.0");
+    assertThat(refusal("1.10.0")).contains("CHANGELOG.md has no heading");
+  }
+
+  @Test
+  void refusesUncommittedChanges() throws Exception {
+    write("Forgotten.java", "");
+    assertThat(refusal("2.0.0")).contains("uncommitted changes", "Forgotten.java");
+  }
+
+  @Test
+  void setsOnlyTheProjectsOwnVersion() throws Exception {
+    shell("VERSION=1.9.0 release=2.0.0; . tools/packaging/release.sh; set_version");
+    assertThat(tree.resolve("pom.xml")).hasContent(POM.formatted("2.0.0"));
+    assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.0.tar.gz, since 1.9.0");
+  }
+
+  @Test
+  void installAlsoProvidesTheVersionOfEarlierReleases() throws Exception {
+    String installed = "my repository/spi-storage/1.9.0/spi-storage-1.9.0";
+    String legacy = installed.replace("1.9.0", "0.1.0-SNAPSHOT");
+    write(legacy + ".jar", "old code");
+    Path maven =
+        write(
+            "bin/mvn",
+            "#!/bin/sh\nprintf '[INFO] Installing a file to %%s\\n' '%s' '%s'\n"
+                .formatted(
+                    write(installed + ".pom", POM.formatted("1.9.0")),
+                    write(installed + ".jar", "new code")));
+    Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));
+    Map<String, String> environment = new HashMap<>(Commands.java());
+    environment.put("PATH", maven.getParent() + ":" + System.getenv("PATH"));
+
+    Run run = Commands.run(environment, "sh", tree.resolve("mq").toString(), "install");
+
+    assertThat(run.code()).as(run.printed()).isZero();
+    assertThat(tree.resolve(legacy + ".jar")).hasContent("new code");
+    assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
+  }
+
+  private String refusal(String version) throws Exception {
+    Run run = Commands.run(Map.of(), "sh", tree.resolve("mq").toString(), "release", version);
+    assertThat(run.code()).isOne();
+    assertThat(tree.resolve("target")).doesNotExist();
+    return run.printed();
+  }
+
+  private void shell(String script) throws Exception {
+    Commands.succeed("sh", "-c", "cd \"$0\" || exit; " + script, tree.toString());
+  }
+
+  private Path write(String name, String text) throws IOException {
+    Path file = tree.resolve(name);
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text);
+  }
+}
