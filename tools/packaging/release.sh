@@ -80,7 +80,7 @@ release() {
     die "release: cannot clone the tree into $ROOT"
   mkdir -p "$ROOT/target" && cd "$ROOT" || exit 1
   step "setting the version" set_version
-  step "building, and recording the API, the promises and the protocols" build_release
+  step "building and recording the interfaces" build_release
   step "writing the packages" write_packages "$@"
   step "recording the stores" write_stores
   rm -rf "$tree/target/dist" && cp -R target/dist "$tree/target/dist" && git add -A &&

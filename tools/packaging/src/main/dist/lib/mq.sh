@@ -4,7 +4,7 @@
 #   START_CACHE              the class cache that speeds up the server's start, if the file exists; may be empty
 #   CONFIG                   file with the server's settings; may be empty
 #   prepare_server           a function that is called before the server starts
-#   help                     a function that prints all commands
+#   HELP, LAYOUT             the file help.txt, and which of its lines apply: tree or installed
 #   MQ_COMMAND               how the user invokes this command, used in the commands that the server suggests; may be set by the caller
 
 JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
@@ -26,6 +26,27 @@ die() { echo "mq: $*" >&2; exit 1; }
 
 # called PATH: prints the path, quoted as one shell word if necessary.
 called() { case "$1" in *[!A-Za-z0-9_./+-]*) printf "'%s'" "$1" ;; *) echo "$1" ;; esac; }
+
+# ---- help ----------------------------------------------------------------------------------------
+
+# help_page NAME: prints a page of HELP, and fails if there is no such page.
+help_page() {
+  awk -v page="== $1" -v layout="$LAYOUT" '
+    /^== / { inside = ($0 == page); found += inside; next }
+    inside { sub("^" layout ":", ""); if (layout == "installed") gsub(/\.\/mq/, "mq"); if (!/^(tree|installed):/) print }
+    END { exit !found }' "$HELP"
+}
+
+# help [COMMAND...]: prints the overview, or the help of a command.
+help() {
+  case "${1:--h}" in -h|--help) set -- help ;; esac
+  help_page "$*" || exec sh "$0" "$@" --help
+}
+
+# exit_with_help PAGE ARGS...: prints the page and exits, if the arguments ask for help.
+exit_with_help() {
+  case " $* " in *" -h "* | *" --help "*) help_page "$1"; exit ;; esac
+}
 
 # ---- finding Java --------------------------------------------------------------------------------
 
@@ -118,11 +139,6 @@ server() {
         [ "$count" -gt 0 ] || die "server: $option needs a value"
         value=$1; shift; count=$((count - 1)) ;;
       --small) small=yes; continue ;;
-      -h|--help)
-        echo "usage: ${MQ_COMMAND:-mq} server [options]"
-        help | sed -n '/^  server /,/^  config /p' | sed '$d'
-        echo "All settings, also those of its ports: docs/operating/settings.md"
-        return ;;
       *) die "server: unknown option $option; try ${MQ_COMMAND:-mq} server --help" ;;
     esac
     case "$option" in

@@ -28,7 +28,7 @@ final class SuggestedCommandsTest {
 
   /** The commands that the launcher script runs itself or passes to another program. */
   private static final Set<String> OF_THE_SCRIPT =
-      Set.of("server", "migrate", "demo", "test", "install", "package", "bench");
+      Set.of("server", "migrate", "demo", "test", "install", "package", "release", "bench");
 
   private static final Pattern COMMENTS = Pattern.compile("(?s)/\\*.*?\\*/|//[^\n]*");
   private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");

@@ -17,31 +17,20 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The main class of {@code ./mq package}, which writes all installation packages. */
-@Command(
-    name = "./mq package",
-    description = "Writes the installation packages of the server into target/dist.",
-    mixinStandardHelpOptions = true)
+/** The main class of {@code ./mq package}, which writes all installation packages. {@code help.txt} describes the options. */
+@Command(name = "./mq package")
 public final class Packages implements Callable<Integer> {
 
   @Option(names = "--tree", hidden = true, description = "The source tree")
   private Path tree = Path.of("");
 
-  @Option(
-      names = "--version-name",
-      paramLabel = "VERSION",
-      description = "A version to use instead of the source tree's")
+  @Option(names = "--version-name", paramLabel = "VERSION")
   private @Nullable String version;
 
-  @Option(
-      names = "--base",
-      paramLabel = "TAR",
-      description =
-          "Base image for the container image, as written by docker save or skopeo copy;"
-              + " needs glibc. Default: no base, with the C library of this machine")
+  @Option(names = "--base", paramLabel = "TAR")
   private @Nullable Path base;
 
-  @Option(names = "--no-image", description = "Writes no container image")
+  @Option(names = "--no-image")
   private boolean noImage;
 
   @Option(names = "--libraries", hidden = true, description = "A Maven repository to pack")

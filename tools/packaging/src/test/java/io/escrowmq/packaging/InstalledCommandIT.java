@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ final class InstalledCommandIT {
     Files.createDirectories(home.resolve("lib"));
     Files.createDirectories(home.resolve("bin"));
     Files.copy(dist.resolve("lib/mq.sh"), home.resolve("lib/mq.sh"));
+    Files.copy(dist.resolve("lib/help.txt"), home.resolve("lib/help.txt"));
     Files.writeString(home.resolve("lib/version"), "1.2.3\nabc\n");
     mq = Files.copy(dist.resolve("bin/mq"), home.resolve("bin/mq"));
     Files.setPosixFilePermissions(mq, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -39,7 +41,7 @@ final class InstalledCommandIT {
 
   @Test
   void whatNeedsASourceTreeSaysSo() throws Exception {
-    for (String command : new String[] {"demo", "test", "install", "bench", "package"}) {
+    for (String command : new String[] {"demo", "test", "install", "bench", "package", "release"}) {
       Run run = Commands.run(Map.of(), mq.toString(), command);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.printed())
@@ -66,6 +68,35 @@ final class InstalledCommandIT {
     assertThat(help.printed()).contains("-Dmaven.repo.local=DIR");
     assertThat(Commands.run(noJava, tree, "install", "--to").printed())
         .startsWith("mq: install: unknown option --to");
+  }
+
+  @Test
+  void theOverviewFitsOneScreenAndListsOnlyAvailableCommands() throws Exception {
+    String tree = withoutJava(Commands.tree().resolve("mq").toString(), "help");
+    String installed = withoutJava(mq.toString(), "help");
+    for (String overview : List.of(tree, installed)) {
+      assertThat(overview.lines()).hasSizeLessThan(24).allMatch(line -> line.length() <= 100);
+      assertThat(overview).contains("dead-letter").doesNotContain("tree:", "installed:");
+    }
+    assertThat(tree).startsWith("usage: ./mq ").contains("demo");
+    assertThat(installed).startsWith("usage: mq ").doesNotContain("demo");
+  }
+
+  @Test
+  void theCommandsOfTheScriptsPrintTheirHelpWithoutJava() throws Exception {
+    String tree = Commands.tree().resolve("mq").toString();
+    for (String command : List.of("server", "version", "test", "package", "release")) {
+      assertThat(withoutJava(tree, command, "--help"))
+          .startsWith("usage: ./mq " + command)
+          .isEqualTo(withoutJava(tree, "help", command));
+    }
+    assertThat(withoutJava(mq.toString(), "server", "--small", "-h")).contains("conf/escrowmq.yaml");
+  }
+
+  private String withoutJava(String... command) throws Exception {
+    Run run = Commands.run(Map.of("MQ_JAVA_HOME", directory.toString()), command);
+    assertThat(run.code()).as(run.printed()).isZero();
+    return run.printed();
   }
 
   @Test

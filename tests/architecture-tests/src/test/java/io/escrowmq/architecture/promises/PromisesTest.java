@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,11 +26,14 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Nothing that a release had is gone. After a release, {@code mvn -f
- * tests/architecture-tests/pom.xml test -Dtest=PromisesTest -Descrowmq.promises.add=true} adds what
- * it brought to the lists.
+ * Nothing that a release had is gone. {@code ./mq release} adds a release's new entries to the lists.
  */
 final class PromisesTest {
+
+  private static final Path HELP = Path.of("../../tools/packaging/src/main/dist/lib/help.txt");
+  private static final Pattern OVERVIEW_ROW = Pattern.compile("(?:tree:)?\\w* {2,}(\\S.*?) {2}");
+  private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
+  private static final Pattern VARIABLE = Pattern.compile("MQ_[A-Z_]+");
   private static final Pattern FUNCTION =
       Pattern.compile(
           "create (?:or replace )?function \\S+?\\.(escrowmq_.+?)\\)\\s+returns (\\S+)",
@@ -60,7 +64,7 @@ final class PromisesTest {
     add(found, "mq", new Cli().parser());
     add(found, "mq migrate", new CommandLine(migrate()));
     add(found, "mq storage check", new CommandLine(storageCheck()));
-    // The script passes hidden commands and options on, although its help omits them.
+    // The script passes these commands on, with their options.
     List.copyOf(found)
         .forEach(it ->
             found.add("./" + it.replaceFirst("^(mq \\S+)(?: [a-z]\\S*)*( --\\S+)?.*", "$1$2")));
@@ -107,28 +111,41 @@ final class PromisesTest {
     command.getSubcommands().forEach((name, sub) -> add(found, path + " " + name, sub));
   }
 
-  /** What {@code ./mq help} names: the commands of the script itself, and its variables. */
+  /** Returns the commands, options and variables that the script's help names. */
   private static Collection<String> script() throws IOException {
-    String text = Files.readString(Path.of("..", "..", "mq"));
-    String help = text.substring(text.indexOf("usage: ./mq"), text.indexOf("\nTEXT\n"));
     Collection<String> found = new TreeSet<>();
-    List<String> commands = List.of();
-    for (String line : help.lines().toList()) {
-      Matcher first = Pattern.compile("^ {2}([a-z][a-z|-]*)").matcher(line);
-      if (first.find()) {
-        commands = List.of(first.group(1).split("\\|", -1));
-        commands.forEach(command -> found.add("./mq " + command));
+    String page = "";
+    for (String line : Files.readAllLines(HELP)) {
+      if (line.startsWith("== ")) {
+        page = line.substring("== ".length());
       }
-      Matcher option = Pattern.compile("(?:^| |\\[)(--[a-z-]+)").matcher(line);
-      while (option.find()) {
-        commands.forEach(command -> found.add("./mq " + command + " " + option.group(1)));
+      for (String command : commandsOf(page, line)) {
+        found.add("./mq " + command);
+        found.add("./mq " + command + " --help");
+        OPTION.matcher(line).results().forEach(it -> found.add("./mq " + command + " " + it.group()));
       }
-      Matcher variable = Pattern.compile("MQ_[A-Z_]+").matcher(line);
-      while (variable.find()) {
-        found.add("./mq with " + variable.group());
-      }
+      VARIABLE.matcher(line).results().forEach(it -> found.add("./mq with " + it.group()));
     }
     return found;
+  }
+
+  /** Returns the commands that a line of the help describes. */
+  private static List<String> commandsOf(String page, String line) {
+    Matcher row = OVERVIEW_ROW.matcher(line);
+    if (page.equals("help") && row.lookingAt()) {
+      return Stream.of(row.group(1).split(", ", -1)).map(it -> it.split(" ", -1)[0]).toList();
+    }
+    return page.isEmpty() || page.equals("environment") ? List.of() : List.of(page);
+  }
+
+  @Test
+  void theHelpNamesEveryVisibleCommand() throws IOException {
+    assertThat(script())
+        .containsAll(
+            new Cli().parser().getSubcommands().values().stream()
+                .filter(it -> !it.getCommandSpec().usageMessage().hidden())
+                .map(it -> "./mq " + it.getCommandName())
+                .toList());
   }
 
   @Test
