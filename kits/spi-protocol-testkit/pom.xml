@@ -14,6 +14,10 @@
   <name>EscrowMQ :: spi-protocol-testkit</name>
   <description>The contract kit that every protocol must pass, and the nodes that it runs against.</description>
 
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -14,6 +14,10 @@
   <name>EscrowMQ :: spi-storage-testkit</name>
   <description>The contract kit every storage engine must pass, and the in-memory reference engine.</description>
 
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -14,6 +14,10 @@
   <name>EscrowMQ :: protocol-net</name>
   <description>Code shared by the TCP protocols: TLS, limits on connections and their memory, and options.</description>
 
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
