@@ -63,8 +63,11 @@ final class ApiTest {
     List<Path> baselines =
         Api.releases().stream().map(api::baseline).filter(Files::exists).toList();
     assertThat(baselines.isEmpty())
-        .as("%s has no baseline exactly if its entry in FIRST_RELEASES is not yet recorded", api.artifact())
-        .isEqualTo(FIRST_RELEASES.containsKey(api) && !Api.releases().contains(FIRST_RELEASES.get(api)));
+        .as(
+            "%s has no baseline exactly if its entry in FIRST_RELEASES is not yet recorded",
+            api.artifact())
+        .isEqualTo(
+            FIRST_RELEASES.containsKey(api) && !Api.releases().contains(FIRST_RELEASES.get(api)));
     for (Path baseline : baselines) {
       compare(api, baseline, built);
     }

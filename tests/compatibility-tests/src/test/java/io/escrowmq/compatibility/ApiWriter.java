@@ -8,8 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Writes the baselines of one release for {@link ApiTest}. Only {@code ./mq release} runs this class. The system property {@code api.release} names the release, and
- * {@code api.tree} its compiled source tree if that is not this one.
+ * Writes the baselines of one release for {@link ApiTest}. Only {@code ./mq release} runs this
+ * class. The system property {@code api.release} names the release, and {@code api.tree} its
+ * compiled source tree if that is not this one.
  */
 final class ApiWriter {
   @ParameterizedTest

@@ -38,7 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that has a time is due on every machine.
  */
 final class StoreWriter {
-  private static final Path STORES = Path.of("src", "test", "resources", "stores", System.getProperty("stores.version", "next"));
+  private static final Path STORES =
+      Path.of("src", "test", "resources", "stores", System.getProperty("stores.version", "next"));
 
   /** Writes all missing stores concurrently, because the writers mostly wait. */
   public static void main(String[] arguments) {

@@ -29,7 +29,8 @@ final class CompletionCommand implements Callable<Integer> {
    */
   static final List<String> OF_SCRIPT = List.of("migrate", "version", "help");
 
-  static final List<String> OF_SOURCE_TREE = List.of("demo", "test", "install", "package", "release", "bench");
+  static final List<String> OF_SOURCE_TREE =
+      List.of("demo", "test", "install", "package", "release", "bench");
 
   enum Shell {
     BASH,

@@ -30,7 +30,8 @@ record InstallationLayout(Path folder, SourceTree tree) {
   private static final List<String> PROGRAMS =
       List.of("mq-server", "migration", "storage-check", SourceTree.WORKER);
 
-  private static final List<String> PAGES = List.of("README.md", "CHANGELOG.md", "LICENSE");
+  private static final List<String> PAGES =
+      List.of("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE");
 
   /**
    * Creates the folder from scratch.

@@ -17,7 +17,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The main class of {@code ./mq package}, which writes all installation packages. {@code help.txt} describes the options. */
+/**
+ * The main class of {@code ./mq package}, which writes all installation packages. {@code help.txt}
+ * describes the options.
+ */
 @Command(name = "./mq package")
 public final class Packages implements Callable<Integer> {
 

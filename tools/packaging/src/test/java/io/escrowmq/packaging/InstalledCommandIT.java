@@ -90,7 +90,8 @@ final class InstalledCommandIT {
           .startsWith("usage: ./mq " + command)
           .isEqualTo(withoutJava(tree, "help", command));
     }
-    assertThat(withoutJava(mq.toString(), "server", "--small", "-h")).contains("conf/escrowmq.yaml");
+    assertThat(withoutJava(mq.toString(), "server", "--small", "-h"))
+        .contains("conf/escrowmq.yaml");
   }
 
   private String withoutJava(String... command) throws Exception {

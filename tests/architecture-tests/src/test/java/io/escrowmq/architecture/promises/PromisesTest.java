@@ -26,7 +26,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Nothing that a release had is gone. {@code ./mq release} adds a release's new entries to the lists.
+ * Nothing that a release had is gone. {@code ./mq release} adds a release's new entries to the
+ * lists.
  */
 final class PromisesTest {
 
@@ -122,7 +123,10 @@ final class PromisesTest {
       for (String command : commandsOf(page, line)) {
         found.add("./mq " + command);
         found.add("./mq " + command + " --help");
-        OPTION.matcher(line).results().forEach(it -> found.add("./mq " + command + " " + it.group()));
+        OPTION
+            .matcher(line)
+            .results()
+            .forEach(it -> found.add("./mq " + command + " " + it.group()));
       }
       VARIABLE.matcher(line).results().forEach(it -> found.add("./mq with " + it.group()));
     }
@@ -142,10 +146,11 @@ final class PromisesTest {
   void theHelpNamesEveryVisibleCommand() throws IOException {
     assertThat(script())
         .containsAll(
-            new Cli().parser().getSubcommands().values().stream()
-                .filter(it -> !it.getCommandSpec().usageMessage().hidden())
-                .map(it -> "./mq " + it.getCommandName())
-                .toList());
+            new Cli()
+                .parser().getSubcommands().values().stream()
+                    .filter(it -> !it.getCommandSpec().usageMessage().hidden())
+                    .map(it -> "./mq " + it.getCommandName())
+                    .toList());
   }
 
   @Test
