@@ -10,8 +10,26 @@ import java.util.Optional;
  * Checks whether a caller may decide a transaction, based on the stored topic and producer group.
  * The claims in the request itself are not trusted. Thread-safe.
  */
-record DecisionAuthorizer(
-    TransactionStateReader reader, TransactionQueryService register, Escrow escrow) {
+final class DecisionAuthorizer {
+
+  private final TransactionStateReader reader;
+  private final TransactionQueryService register;
+  private final Escrow escrow;
+
+  DecisionAuthorizer(
+      TransactionStateReader reader, TransactionQueryService register, Escrow escrow) {
+    this.reader = reader;
+    this.register = register;
+    this.escrow = escrow;
+  }
+
+  TransactionStateReader reader() {
+    return reader;
+  }
+
+  TransactionQueryService register() {
+    return register;
+  }
 
   /**
    * Whether authorizing the request needs the message itself. If so, the cached state is not

@@ -41,11 +41,21 @@ import java.util.TreeSet;
  * the same batch as the members. If a commit must wait in the {@link ReleaseOrder}, its members and
  * rows stay until a later batch releases them.
  */
-record MultiMessageBatches(HandleGenerator handleGenerator) {
+final class MultiMessageBatches {
 
   private static final byte ATTRIBUTES_MAGIC = 0x4A;
   private static final byte ATTRIBUTES_VERSION = 1;
   private static final int ATTRIBUTES_BYTES = 2 + 2 * Long.BYTES + Integer.BYTES;
+
+  private final HandleGenerator handleGenerator;
+
+  MultiMessageBatches(HandleGenerator handleGenerator) {
+    this.handleGenerator = handleGenerator;
+  }
+
+  HandleGenerator handleGenerator() {
+    return handleGenerator;
+  }
 
   /**
    * A batch that decides a transaction.

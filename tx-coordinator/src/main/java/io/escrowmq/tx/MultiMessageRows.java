@@ -32,7 +32,7 @@ import java.util.TreeMap;
  *       version, int64 deliver at, int32 queue, 16 bytes digest, then the topic in UTF-8.
  * </ul>
  */
-record MultiMessageRows(Storage storage) {
+final class MultiMessageRows {
 
   static final String TABLE = "tx-joint";
 
@@ -41,6 +41,12 @@ record MultiMessageRows(Storage storage) {
   private static final int DIGEST_BYTES = 16;
   private static final int FIXED_BYTES = 1 + Long.BYTES + Integer.BYTES + DIGEST_BYTES;
   private static final int MEMBER_KEY_BYTES = HoldId.BYTES + Integer.BYTES;
+
+  private final Storage storage;
+
+  MultiMessageRows(Storage storage) {
+    this.storage = storage;
+  }
 
   record Member(QueueId queue, long deliverAtMs, Bytes digest) {
 

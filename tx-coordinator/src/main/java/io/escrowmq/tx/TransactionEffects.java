@@ -14,8 +14,26 @@ import io.escrowmq.tx.requests.TxHandle;
  * Applies the side effects of a stored change to a transaction: updates the check-back schedule and
  * the metrics, and notifies listeners.
  */
-record TransactionEffects(
-    TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule) {
+final class TransactionEffects {
+
+  private final TimeSource time;
+  private final TransactionEventReporter events;
+  private final GroupCheckSchedule schedule;
+
+  TransactionEffects(
+      TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule) {
+    this.time = time;
+    this.events = events;
+    this.schedule = schedule;
+  }
+
+  TimeSource time() {
+    return time;
+  }
+
+  TransactionEventReporter events() {
+    return events;
+  }
 
   void held(TransactionStateMachine.Held held) {
     HoldAttributes attributes = held.open().attributes();

@@ -9,13 +9,19 @@ import io.escrowmq.tx.requests.TxHandle;
 import java.util.Optional;
 
 /** Reads the state of a transaction from the store. Blocks. Thread-safe. */
-record TransactionStateReader(Storage storage) {
+final class TransactionStateReader {
 
   /**
    * The maximum number of attempts to read the state. Two are enough in practice, because a decided
    * hold is never held again.
    */
   private static final int MAX_READS = 3;
+
+  private final Storage storage;
+
+  TransactionStateReader(Storage storage) {
+    this.storage = storage;
+  }
 
   TransactionState read(TxHandle txHandle) {
     for (int attempt = 0; attempt < MAX_READS; attempt++) {

@@ -24,7 +24,7 @@ import java.util.Map;
  * back to an earlier state and lost writes. This class fences the stream tasks, writes the loss to
  * the audit log, arms the {@link RewindGuard}, and deletes the engine's rewind records after a day.
  */
-record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
+final class StoreRewinds {
 
   /** How long a rewind is reported, and how long consumers' offsets are corrected after it. */
   static final Duration RETENTION = Duration.ofDays(1);
@@ -41,6 +41,20 @@ record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
   private static final int MAX_QUEUES_PER_RECORD = 250;
 
   private static final Author SERVER = Author.of("", "server");
+
+  private final Storage storage;
+  private final StoredAuditLog audit;
+  private final RewindGuard guard;
+
+  StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
+    this.storage = storage;
+    this.audit = audit;
+    this.guard = guard;
+  }
+
+  RewindGuard guard() {
+    return guard;
+  }
 
   /**
    * Loads the rewinds, and for each new rewind fences all stream tasks and writes audit records.

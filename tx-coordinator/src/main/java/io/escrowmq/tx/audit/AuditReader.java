@@ -17,11 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the audit trail, a page at a time in either direction. Blocks. Thread-safe. */
-public record AuditReader(Storage storage) {
+public final class AuditReader {
 
   private static final Logger log = LoggerFactory.getLogger(AuditReader.class);
   private static final int PAGE_SIZE = 256;
   private static final int PAGE_BYTES = 1 << 20;
+
+  private final Storage storage;
+
+  public AuditReader(Storage storage) {
+    this.storage = storage;
+  }
 
   /**
    * One page of audit records.

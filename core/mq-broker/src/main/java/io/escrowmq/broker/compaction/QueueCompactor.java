@@ -14,10 +14,8 @@ import java.util.function.BooleanSupplier;
  * Decides whether a queue needs compaction, and runs one round. A round can rewrite all blocks of
  * the queue, so a large queue waits until enough messages are dirty (not compacted yet). Only one
  * thread may compact a queue.
- *
- * @param maxMapBytes the heap for the keys of one round
  */
-public record QueueCompactor(BlockStorage storage, RetentionClock clock, long maxMapBytes) {
+public final class QueueCompactor {
 
   private static final int MIN_DIRTY_PERCENT = 20;
   private static final long SMALL_QUEUE_BYTES = 1 << 20;
@@ -27,6 +25,21 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
    * of the messages are dirty. The time counts from the end of the topic's minimum compaction lag.
    */
   private static final Duration MAX_DELAY = Duration.ofHours(1);
+
+  private final BlockStorage storage;
+  private final RetentionClock clock;
+  private final long maxMapBytes;
+
+  /**
+   * Creates an instance.
+   *
+   * @param maxMapBytes the heap for the keys of one round
+   */
+  public QueueCompactor(BlockStorage storage, RetentionClock clock, long maxMapBytes) {
+    this.storage = storage;
+    this.clock = clock;
+    this.maxMapBytes = maxMapBytes;
+  }
 
   /**
    * Runs a round if one is due.

@@ -21,13 +21,19 @@ import java.util.Optional;
  * The rows of retained messages ({@code docs/formats/devices.md}). The paths have a separate table,
  * so that a scan reads no message bodies. Thread-safe; reads block.
  */
-record RetainedTables(Tables tables) {
+final class RetainedTables {
   private static final String PATHS = DeviceRows.PREFIX + "retained-paths";
   private static final String MESSAGES = DeviceRows.PREFIX + "retained";
   private static final String PARTS = DeviceRows.PREFIX + "retained-parts";
   private static final int FORMAT = 1;
   private static final int ROW_BYTES = Tables.MAX_VALUE_BYTES;
   private static final int MAX_READ_ATTEMPTS = 10;
+
+  private final Tables tables;
+
+  RetainedTables(Tables tables) {
+    this.tables = tables;
+  }
 
   /** Returns the number of rows that the message needs in addition to its first row. */
   static int partsOf(int messageBytes) {

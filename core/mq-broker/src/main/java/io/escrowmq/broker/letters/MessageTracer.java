@@ -39,11 +39,7 @@ import java.util.stream.Stream;
  * Traces a message through the consumer groups of its topic. Finds retry copies and dead letters by
  * the message's unique key, and the pending retry by its hold id. Blocks.
  */
-record MessageTracer(
-    ReadContext readContext,
-    GroupDirectory directory,
-    ConsumerGroups members,
-    DeadLetterDesk deadLetterAdmin) {
+final class MessageTracer {
 
   /**
    * Breaks ties within one millisecond: a dead letter sorts after the last retry, and a resent
@@ -55,6 +51,22 @@ record MessageTracer(
               copy -> !TopicNames.isDeadLetter(copy.topic()) && copy.reconsumeTimes() == 0)
           .thenComparing(copy -> TopicNames.isDeadLetter(copy.topic()))
           .thenComparingLong(Message::queueOffset);
+
+  private final ReadContext readContext;
+  private final GroupDirectory directory;
+  private final ConsumerGroups members;
+  private final DeadLetterDesk deadLetterAdmin;
+
+  MessageTracer(
+      ReadContext readContext,
+      GroupDirectory directory,
+      ConsumerGroups members,
+      DeadLetterDesk deadLetterAdmin) {
+    this.readContext = readContext;
+    this.directory = directory;
+    this.members = members;
+    this.deadLetterAdmin = deadLetterAdmin;
+  }
 
   /**
    * Returns one trace per group, in name order. Omits broadcasting groups, whose members keep their

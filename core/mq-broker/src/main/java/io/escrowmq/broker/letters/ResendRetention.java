@@ -24,10 +24,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the resend and removal records of dead letters that expire or no longer exist. Blocks.
  */
-public record ResendRetention(Storage storage, TopicManager topics) {
+public final class ResendRetention {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResendRetention.class);
   private static final int PAGE_SIZE = 1_000;
+
+  private final Storage storage;
+  private final TopicManager topics;
+
+  public ResendRetention(Storage storage, TopicManager topics) {
+    this.storage = storage;
+    this.topics = topics;
+  }
 
   /**
    * Returns how many dead letters in the range were resent, moved or purged, or 0 if the queue is

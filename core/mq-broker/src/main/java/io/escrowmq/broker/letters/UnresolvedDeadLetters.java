@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the dead letters that have not been resent or otherwise resolved. Blocks. Thread-safe. */
-record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
+final class UnresolvedDeadLetters {
 
   /**
    * The maximum number of dead letters that are checked with {@code isResolved}. That check detects
@@ -24,6 +24,14 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
   private static final int MAX_INSPECTED = 20;
 
   static final int MAX_COPIES = 64;
+
+  private final Storage storage;
+  private final OffsetTable offsets;
+
+  UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
+    this.storage = storage;
+    this.offsets = offsets;
+  }
 
   Open in(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     QueueBounds range = new QueueBounds(fromOffset, Math.max(fromOffset, endOffset));

@@ -21,13 +21,26 @@ import java.util.stream.Stream;
  * stopped at a site that connects to this broker, the command is sent in the response to that
  * site's next report.
  */
-record BrokerLinkAdmin(
-    LinkDependencies dependencies,
-    SiteRegistry sites,
-    LinkInspector inspector,
-    LinkSource source,
-    String ownSite)
-    implements LinkAdmin {
+final class BrokerLinkAdmin implements LinkAdmin {
+
+  private final LinkDependencies dependencies;
+  private final SiteRegistry sites;
+  private final LinkInspector inspector;
+  private final LinkSource source;
+  private final String ownSite;
+
+  BrokerLinkAdmin(
+      LinkDependencies dependencies,
+      SiteRegistry sites,
+      LinkInspector inspector,
+      LinkSource source,
+      String ownSite) {
+    this.dependencies = dependencies;
+    this.sites = sites;
+    this.inspector = inspector;
+    this.source = source;
+    this.ownSite = ownSite;
+  }
 
   @Override
   public List<LinkStatus> list() {

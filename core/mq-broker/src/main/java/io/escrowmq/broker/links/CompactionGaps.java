@@ -10,9 +10,17 @@ import java.util.List;
  * which would leave deleted keys at that site. Tombstones that were compacted before the site
  * linked the queue do not count, because the site never received those keys.
  */
-record CompactionGaps(LinkDependencies dependencies, String site) {
+final class CompactionGaps {
 
   private static final String TABLE = "link-clean-offsets";
+
+  private final LinkDependencies dependencies;
+  private final String site;
+
+  CompactionGaps(LinkDependencies dependencies, String site) {
+    this.dependencies = dependencies;
+    this.site = site;
+  }
 
   /** Stores the offset up to which a queue was already compacted when the site began to copy it. */
   void onLinked(QueueId queue) {

@@ -19,12 +19,18 @@ import java.util.function.Predicate;
  * detects a source that was resumed from a memory snapshot: such a source has uncopied messages
  * below the fork offset, which a link that resumed there would skip.
  */
-record ForkVerifier(LinkDependencies dependencies) {
+final class ForkVerifier {
 
   private static final int PAGE_MESSAGES = 256;
   private static final ReadLimits PAGE = new ReadLimits(PAGE_MESSAGES, 256 << 10);
   private static final int MAX_SCANNED_OFFSETS = 100_000;
   private static final int MAX_COPIES = 4;
+
+  private final LinkDependencies dependencies;
+
+  ForkVerifier(LinkDependencies dependencies) {
+    this.dependencies = dependencies;
+  }
 
   /**
    * Runs at the source. Of the unacknowledged messages below the fork offset, returns the last one

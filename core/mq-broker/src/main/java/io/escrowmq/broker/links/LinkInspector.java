@@ -26,14 +26,30 @@ import java.util.stream.Collectors;
  * Derives the status of a link. Only the source knows the backlog, and only the receiver knows why
  * a queue is stopped, so each broker combines its own state with the other site's reports.
  */
-record LinkInspector(
-    LinkDependencies dependencies,
-    OutboundTopics outbound,
-    ReplayRequests replays,
-    long startedAtMs) {
+final class LinkInspector {
 
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(15);
   private static final long NOTICE_DURATION_MS = Duration.ofDays(1).toMillis();
+
+  private final LinkDependencies dependencies;
+  private final OutboundTopics outbound;
+  private final ReplayRequests replays;
+  private final long startedAtMs;
+
+  LinkInspector(
+      LinkDependencies dependencies,
+      OutboundTopics outbound,
+      ReplayRequests replays,
+      long startedAtMs) {
+    this.dependencies = dependencies;
+    this.outbound = outbound;
+    this.replays = replays;
+    this.startedAtMs = startedAtMs;
+  }
+
+  OutboundTopics outbound() {
+    return outbound;
+  }
 
   private record QueueKey(boolean inbound, String sourceBroker, QueueId source) {}
 

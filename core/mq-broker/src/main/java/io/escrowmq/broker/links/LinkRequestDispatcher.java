@@ -21,8 +21,15 @@ import java.util.function.Consumer;
 /**
  * Decodes the requests of other sites and passes them to the engine, with one caller's permissions.
  */
-record LinkRequestDispatcher(LinkEngine engine, LinkPermissions permissions)
-    implements LinkServices {
+final class LinkRequestDispatcher implements LinkServices {
+
+  private final LinkEngine engine;
+  private final LinkPermissions permissions;
+
+  LinkRequestDispatcher(LinkEngine engine, LinkPermissions permissions) {
+    this.engine = engine;
+    this.permissions = permissions;
+  }
 
   @Override
   public byte[] handle(LinkCall call, String site, byte[] body, ClientConnection from) {

@@ -37,15 +37,55 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes and reads this broker's queues for other sites. Thread-safe; blocks. */
-record LinkSource(
-    LinkDependencies dependencies,
-    IncarnationLog incarnations,
-    OutboundTopics outbound,
-    ReadWaiters waiters,
-    BatchMemoryLimiter memory,
-    ReplayRequests replays) {
+final class LinkSource {
 
   private static final long QUOTA_POLL_MS = 50;
+
+  private final LinkDependencies dependencies;
+  private final IncarnationLog incarnations;
+  private final OutboundTopics outbound;
+  private final ReadWaiters waiters;
+  private final BatchMemoryLimiter memory;
+  private final ReplayRequests replays;
+
+  LinkSource(
+      LinkDependencies dependencies,
+      IncarnationLog incarnations,
+      OutboundTopics outbound,
+      ReadWaiters waiters,
+      BatchMemoryLimiter memory,
+      ReplayRequests replays) {
+    this.dependencies = dependencies;
+    this.incarnations = incarnations;
+    this.outbound = outbound;
+    this.waiters = waiters;
+    this.memory = memory;
+    this.replays = replays;
+  }
+
+  LinkDependencies dependencies() {
+    return dependencies;
+  }
+
+  IncarnationLog incarnations() {
+    return incarnations;
+  }
+
+  OutboundTopics outbound() {
+    return outbound;
+  }
+
+  ReadWaiters waiters() {
+    return waiters;
+  }
+
+  BatchMemoryLimiter memory() {
+    return memory;
+  }
+
+  ReplayRequests replays() {
+    return replays;
+  }
 
   SourceDescription describe(LinkPeer peer, DescribeRequest request) {
     dependencies.checkOpen();

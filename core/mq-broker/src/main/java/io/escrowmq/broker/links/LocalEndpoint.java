@@ -13,8 +13,27 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /** This broker as the source and the receiver for one site. */
-record LocalEndpoint(LinkSource source, LinkedSite site, LinkPeer peer, LongSupplier randomIds)
-    implements LinkEndpoint {
+final class LocalEndpoint implements LinkEndpoint {
+
+  private final LinkSource source;
+  private final LinkedSite site;
+  private final LinkPeer peer;
+  private final LongSupplier randomIds;
+
+  LocalEndpoint(LinkSource source, LinkedSite site, LinkPeer peer, LongSupplier randomIds) {
+    this.source = source;
+    this.site = site;
+    this.peer = peer;
+    this.randomIds = randomIds;
+  }
+
+  LinkSource source() {
+    return source;
+  }
+
+  LinkedSite site() {
+    return site;
+  }
 
   @Override
   public PositionsRequest.Response positions(PositionsRequest request) {

@@ -15,18 +15,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registers clients and their group memberships from heartbeats. */
-public record MembershipService(
-    Registry registry, TopicManager topics, FilterCompiler filters, StartOffsets startOffsets)
-    implements GroupServices {
+public final class MembershipService implements GroupServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
 
+  private final Registry registry;
+  private final TopicManager topics;
+  private final FilterCompiler filters;
+  private final StartOffsets startOffsets;
+
+  public MembershipService(
+      Registry registry, TopicManager topics, FilterCompiler filters, StartOffsets startOffsets) {
+    this.registry = registry;
+    this.topics = topics;
+    this.filters = filters;
+    this.startOffsets = startOffsets;
+  }
+
   /** The four registries of groups, clients, consumers and producers. */
-  public record Registry(
-      GroupTable table,
-      ClientRegistry clients,
-      ConsumerGroups consumers,
-      ProducerGroups producers) {}
+  public static final class Registry {
+
+    private final GroupTable table;
+    private final ClientRegistry clients;
+    private final ConsumerGroups consumers;
+    private final ProducerGroups producers;
+
+    public Registry(
+        GroupTable table,
+        ClientRegistry clients,
+        ConsumerGroups consumers,
+        ProducerGroups producers) {
+      this.table = table;
+      this.clients = clients;
+      this.consumers = consumers;
+      this.producers = producers;
+    }
+
+    public GroupTable table() {
+      return table;
+    }
+
+    public ClientRegistry clients() {
+      return clients;
+    }
+
+    public ConsumerGroups consumers() {
+      return consumers;
+    }
+
+    public ProducerGroups producers() {
+      return producers;
+    }
+  }
 
   @Override
   public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {

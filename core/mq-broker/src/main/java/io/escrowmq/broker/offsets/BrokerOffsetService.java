@@ -23,18 +23,35 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /** Serves clients' requests for consumer offsets, queue bounds and message lookups. */
-public record BrokerOffsetService(
-    BlockStorage storage,
-    TopicManager topics,
-    OffsetTable table,
-    ReadChecks checks,
-    RewindGuard rewindGuard,
-    StartOffsets startOffsets,
-    DeliveryHorizon horizon)
-    implements OffsetServices {
+public final class BrokerOffsetService implements OffsetServices {
 
   private static final int MAX_RESULTS = 1024;
   private static final int MAX_BROWSE_BYTES = 1 << 20;
+
+  private final BlockStorage storage;
+  private final TopicManager topics;
+  private final OffsetTable table;
+  private final ReadChecks checks;
+  private final RewindGuard rewindGuard;
+  private final StartOffsets startOffsets;
+  private final DeliveryHorizon horizon;
+
+  public BrokerOffsetService(
+      BlockStorage storage,
+      TopicManager topics,
+      OffsetTable table,
+      ReadChecks checks,
+      RewindGuard rewindGuard,
+      StartOffsets startOffsets,
+      DeliveryHorizon horizon) {
+    this.storage = storage;
+    this.topics = topics;
+    this.table = table;
+    this.checks = checks;
+    this.rewindGuard = rewindGuard;
+    this.startOffsets = startOffsets;
+    this.horizon = horizon;
+  }
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {

@@ -41,27 +41,47 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Administers groups for operators.
- *
- * @param escrow holds the messages that wait for a retry
- * @param requireNotStream throws for the group of a stream application, whose offsets operators may
- *     not change
- */
-public record BrokerGroupDirectory(
-    MembershipService.Registry registry,
-    TopicManager topics,
-    OffsetTable offsets,
-    OffsetServices queues,
-    Escrow escrow,
-    ReadContext readContext,
-    PullService pulls,
-    java.util.function.Consumer<String> requireNotStream)
-    implements GroupDirectory {
+/** Administers groups for operators. */
+public final class BrokerGroupDirectory implements GroupDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerGroupDirectory.class);
   private static final int MAX_RETRIES = 10_000;
   private static final long MAX_DELAY_MS = Duration.ofDays(365).toMillis();
+
+  private final MembershipService.Registry registry;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final OffsetServices queues;
+  private final Escrow escrow;
+  private final ReadContext readContext;
+  private final PullService pulls;
+  private final java.util.function.Consumer<String> requireNotStream;
+
+  /**
+   * Creates an instance.
+   *
+   * @param escrow holds the messages that wait for a retry
+   * @param requireNotStream throws for the group of a stream application, whose offsets operators
+   *     may not change
+   */
+  public BrokerGroupDirectory(
+      MembershipService.Registry registry,
+      TopicManager topics,
+      OffsetTable offsets,
+      OffsetServices queues,
+      Escrow escrow,
+      ReadContext readContext,
+      PullService pulls,
+      java.util.function.Consumer<String> requireNotStream) {
+    this.registry = registry;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.queues = queues;
+    this.escrow = escrow;
+    this.readContext = readContext;
+    this.pulls = pulls;
+    this.requireNotStream = requireNotStream;
+  }
 
   @Override
   public List<GroupConfig> list() {
@@ -245,8 +265,15 @@ public record BrokerGroupDirectory(
   }
 
   /** The per-group bans on reading topics, which are stored alongside the groups. */
-  private record StoredReadRules(GroupTable groups, TopicManager topicManager)
-      implements ReadRules {
+  private static final class StoredReadRules implements ReadRules {
+
+    private final GroupTable groups;
+    private final TopicManager topicManager;
+
+    StoredReadRules(GroupTable groups, TopicManager topicManager) {
+      this.groups = groups;
+      this.topicManager = topicManager;
+    }
 
     @Override
     public Set<String> forbidden(String consumerGroup) {

@@ -26,13 +26,31 @@ import java.util.function.Supplier;
  * Lets operators query transactions and decide them manually. Changes are subject to the broker's
  * admission control.
  */
-public record BrokerTransactionAdmin(
-    TransactionCoordinator coordinator,
-    OperatorDecisions decisions,
-    CheckRulesDesk rules,
-    BrokerAdmissionControl admissionControl,
-    Authority authority)
-    implements TransactionDesk {
+public final class BrokerTransactionAdmin implements TransactionDesk {
+
+  private final TransactionCoordinator coordinator;
+  private final OperatorDecisions decisions;
+  private final CheckRulesDesk rules;
+  private final BrokerAdmissionControl admissionControl;
+  private final Authority authority;
+
+  public BrokerTransactionAdmin(
+      TransactionCoordinator coordinator,
+      OperatorDecisions decisions,
+      CheckRulesDesk rules,
+      BrokerAdmissionControl admissionControl,
+      Authority authority) {
+    this.coordinator = coordinator;
+    this.decisions = decisions;
+    this.rules = rules;
+    this.admissionControl = admissionControl;
+    this.authority = authority;
+  }
+
+  @Override
+  public CheckRulesDesk rules() {
+    return rules;
+  }
 
   @Override
   public TransactionContents contents() {

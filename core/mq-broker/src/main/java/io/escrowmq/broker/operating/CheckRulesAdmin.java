@@ -15,9 +15,18 @@ import java.util.function.Supplier;
  * Exposes the coordinator's check-back rules to operators. Changes are subject to the broker's
  * admission control.
  */
-public record CheckRulesAdmin(
-    CheckRuleRegistry registry, BrokerAdmissionControl admissionControl, StoredAuditLog audit)
-    implements CheckRulesDesk {
+public final class CheckRulesAdmin implements CheckRulesDesk {
+
+  private final CheckRuleRegistry registry;
+  private final BrokerAdmissionControl admissionControl;
+  private final StoredAuditLog audit;
+
+  public CheckRulesAdmin(
+      CheckRuleRegistry registry, BrokerAdmissionControl admissionControl, StoredAuditLog audit) {
+    this.registry = registry;
+    this.admissionControl = admissionControl;
+    this.audit = audit;
+  }
 
   @Override
   public List<Entry> all() {

@@ -26,15 +26,26 @@ import org.slf4j.LoggerFactory;
  * request-modes}. The key is {@code topic@group} in UTF-8. The value is one byte (1 for POP) and an
  * int32, the number of members with which a member shares its queues.
  */
-public record StoredRequestModes(
-    Storage storage, TopicManager topics, GroupTable groups, StoredAuditLog audit)
-    implements RequestModes {
+public final class StoredRequestModes implements RequestModes {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredRequestModes.class);
   private static final String TABLE = "request-modes";
   private static final char SEPARATOR = '@';
   private static final byte POPS = 1;
   private static final byte PULLS = 0;
+
+  private final Storage storage;
+  private final TopicManager topics;
+  private final GroupTable groups;
+  private final StoredAuditLog audit;
+
+  public StoredRequestModes(
+      Storage storage, TopicManager topics, GroupTable groups, StoredAuditLog audit) {
+    this.storage = storage;
+    this.topics = topics;
+    this.groups = groups;
+    this.audit = audit;
+  }
 
   @Override
   public Optional<Mode> find(String consumerGroup, String topic) {

@@ -19,10 +19,18 @@ import java.util.Optional;
  * Stores the name server's key-value configuration as rows of the table {@code values}. A row's key
  * is the namespace, a zero character and the entry's key. Keys and values are in UTF-8.
  */
-public record StoredValues(Storage storage, StoredAuditLog audit) implements NamedValues {
+public final class StoredValues implements NamedValues {
 
   private static final String TABLE = "values";
   private static final char SEPARATOR = '\0';
+
+  private final Storage storage;
+  private final StoredAuditLog audit;
+
+  public StoredValues(Storage storage, StoredAuditLog audit) {
+    this.storage = storage;
+    this.audit = audit;
+  }
 
   @Override
   public Optional<String> find(String namespace, String key) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Finds the messages for a request in one queue, without changing the queue's state. May block for
  * I/O.
  */
-record QueueReader(String group, QueueId queue, ReadContext readContext, int maxBytes) {
+final class QueueReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
   private static final int FILTERED_READ_MESSAGES = 1024;
@@ -39,6 +39,22 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
 
   /** The maximum size of the dead letters in one batch; the rest follow in the next batch. */
   private static final long MAX_DEAD_LETTER_BYTES = 4 * 1024 * 1024;
+
+  private final String group;
+  private final QueueId queue;
+  private final ReadContext readContext;
+  private final int maxBytes;
+
+  QueueReader(String group, QueueId queue, ReadContext readContext, int maxBytes) {
+    this.group = group;
+    this.queue = queue;
+    this.readContext = readContext;
+    this.maxBytes = maxBytes;
+  }
+
+  public QueueId queue() {
+    return queue;
+  }
 
   /** Plans the redeliveries first, then new messages. The plan must be closed if it is not used. */
   PopPlan plan(PopQueueState state, QueuePopRequest request, long nowMs) {

@@ -6,10 +6,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the quotas that apply to a request: those of one user, or those of the request's topic.
- *
- * @param user empty for the quotas of topics
  */
-record QuotaScope(RateQuotas inbound, RateQuotas outbound, String user, TopicManager topics) {
+final class QuotaScope {
+
+  private final RateQuotas inbound;
+  private final RateQuotas outbound;
+  private final String user;
+  private final TopicManager topics;
+
+  /**
+   * Creates an instance.
+   *
+   * @param user empty for the quotas of topics
+   */
+  QuotaScope(RateQuotas inbound, RateQuotas outbound, String user, TopicManager topics) {
+    this.inbound = inbound;
+    this.outbound = outbound;
+    this.user = user;
+    this.topics = topics;
+  }
+
+  RateQuotas inbound() {
+    return inbound;
+  }
+
+  RateQuotas outbound() {
+    return outbound;
+  }
+
+  TopicManager topics() {
+    return topics;
+  }
 
   /**
    * Returns the quota for a send, or null if none applies. Retry and dead-letter topics are exempt,

@@ -19,19 +19,33 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves the messages of topics that outlive the store's retention into blocks, just before the
  * engine deletes them. Thread-safe; waits for the store.
- *
- * @param consumers the readers that are notified of messages that are deleted rather than moved
- *     into blocks
- * @param outlivesStore whether a topic needs blocks
  */
-record ExpiringMessageMover(
-    BlockStorage storage,
-    QueueReaders consumers,
-    Predicate<String> outlivesStore,
-    BooleanSupplier closed)
-    implements QueueReaders {
+final class ExpiringMessageMover implements QueueReaders {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExpiringMessageMover.class);
+
+  private final BlockStorage storage;
+  private final QueueReaders consumers;
+  private final Predicate<String> outlivesStore;
+  private final BooleanSupplier closed;
+
+  /**
+   * Creates an instance.
+   *
+   * @param consumers the readers that are notified of messages that are deleted rather than moved
+   *     into blocks
+   * @param outlivesStore whether a topic needs blocks
+   */
+  ExpiringMessageMover(
+      BlockStorage storage,
+      QueueReaders consumers,
+      Predicate<String> outlivesStore,
+      BooleanSupplier closed) {
+    this.storage = storage;
+    this.consumers = consumers;
+    this.outlivesStore = outlivesStore;
+    this.closed = closed;
+  }
 
   @Override
   public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {

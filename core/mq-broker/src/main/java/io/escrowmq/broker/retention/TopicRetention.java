@@ -29,13 +29,49 @@ import java.util.stream.Collectors;
  * maximum age to the blocks of other topics, because the engine's retention does not cover blocks.
  * Blocks on storage I/O.
  */
-public record TopicRetention(
-    BlockStorage storage,
-    TopicManager topics,
-    RetentionClock clock,
-    QueueReaders readers,
-    RetentionPolicy store,
-    TopicSizes sizes) {
+public final class TopicRetention {
+
+  private final BlockStorage storage;
+  private final TopicManager topics;
+  private final RetentionClock clock;
+  private final QueueReaders readers;
+  private final RetentionPolicy store;
+  private final TopicSizes sizes;
+
+  public TopicRetention(
+      BlockStorage storage,
+      TopicManager topics,
+      RetentionClock clock,
+      QueueReaders readers,
+      RetentionPolicy store,
+      TopicSizes sizes) {
+    this.storage = storage;
+    this.topics = topics;
+    this.clock = clock;
+    this.readers = readers;
+    this.store = store;
+    this.sizes = sizes;
+  }
+
+  TopicManager topics() {
+    return topics;
+  }
+
+  RetentionClock clock() {
+    return clock;
+  }
+
+  QueueReaders readers() {
+    return readers;
+  }
+
+  RetentionPolicy store() {
+    return store;
+  }
+
+  TopicSizes sizes() {
+    return sizes;
+  }
 
   /** Lists the queues of the topics that have their own policy. */
   Map<String, List<QueueId>> customQueues() {

@@ -12,8 +12,30 @@ import org.jspecify.annotations.Nullable;
  * Writes messages to the store, with admission control before the write and failure translation
  * after it.
  */
-public record MessageWriter(
-    Storage storage, BrokerAdmissionControl admissionControl, AckLatencyHistogram ackLatency) {
+public final class MessageWriter {
+
+  private final Storage storage;
+  private final BrokerAdmissionControl admissionControl;
+  private final AckLatencyHistogram ackLatency;
+
+  public MessageWriter(
+      Storage storage, BrokerAdmissionControl admissionControl, AckLatencyHistogram ackLatency) {
+    this.storage = storage;
+    this.admissionControl = admissionControl;
+    this.ackLatency = ackLatency;
+  }
+
+  public Storage storage() {
+    return storage;
+  }
+
+  public BrokerAdmissionControl admissionControl() {
+    return admissionControl;
+  }
+
+  public AckLatencyHistogram ackLatency() {
+    return ackLatency;
+  }
 
   /**
    * Writes the batch. Does not block.

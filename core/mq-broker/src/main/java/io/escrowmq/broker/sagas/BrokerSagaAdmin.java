@@ -32,17 +32,31 @@ import java.util.stream.Stream;
 /**
  * Serves operators' saga requests. Reads sagas from the store, and applies changes between two
  * batches of the engine.
- *
- * @param fourEyes whether an operator's action needs a second operator's approval, as for
- *     transactions
  */
-record BrokerSagaAdmin(
-    SagaEngine engine, SagaEngine.Dependencies dependencies, OperatorDecisions.FourEyes fourEyes)
-    implements SagaDesk {
+final class BrokerSagaAdmin implements SagaDesk {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
   /** The maximum number of sagas examined for one page of a search. */
   private static final int MAX_SCANNED = 2_000;
+
+  private final SagaEngine engine;
+  private final SagaEngine.Dependencies dependencies;
+  private final OperatorDecisions.FourEyes fourEyes;
+
+  /**
+   * Creates an instance.
+   *
+   * @param fourEyes whether an operator's action needs a second operator's approval, as for
+   *     transactions
+   */
+  BrokerSagaAdmin(
+      SagaEngine engine,
+      SagaEngine.Dependencies dependencies,
+      OperatorDecisions.FourEyes fourEyes) {
+    this.engine = engine;
+    this.dependencies = dependencies;
+    this.fourEyes = fourEyes;
+  }
 
   @Override
   public Page list(Query query) {

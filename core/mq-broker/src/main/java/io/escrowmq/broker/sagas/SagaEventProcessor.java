@@ -17,13 +17,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Processes the saga starts and step replies in {@link SagaDesk#TOPIC}, and adds their effects to
  * one batch. Used by one thread.
- *
- * @param storeSecret the secret from which saga ids are derived
  */
-record SagaEventProcessor(
-    SagaBatch batch, String storeSecret, SagaMetrics metrics, StoredAuditLog audit) {
+final class SagaEventProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(SagaEventProcessor.class);
   private static final int MAX_LOGGED_EVENTS = 256;
+
+  private final SagaBatch batch;
+  private final String storeSecret;
+  private final SagaMetrics metrics;
+  private final StoredAuditLog audit;
+
+  /**
+   * Creates an instance.
+   *
+   * @param storeSecret the secret from which saga ids are derived
+   */
+  SagaEventProcessor(
+      SagaBatch batch, String storeSecret, SagaMetrics metrics, StoredAuditLog audit) {
+    this.batch = batch;
+    this.storeSecret = storeSecret;
+    this.metrics = metrics;
+    this.audit = audit;
+  }
 
   /** Skips the events that retention has deleted. */
   void skipLost(long from, long to) {

@@ -17,9 +17,28 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.nio.ByteBuffer;
 
 /** Encodes the messages that sagas send. Thread-safe. */
-public record SagaMessageEncoder(
-    TopicManager topics, SendRequestEncoder encoder, MessageAdmission admission, TimeSource time) {
+public final class SagaMessageEncoder {
   private static final String PRODUCER_GROUP = "escrowmq-sagas";
+
+  private final TopicManager topics;
+  private final SendRequestEncoder encoder;
+  private final MessageAdmission admission;
+  private final TimeSource time;
+
+  public SagaMessageEncoder(
+      TopicManager topics,
+      SendRequestEncoder encoder,
+      MessageAdmission admission,
+      TimeSource time) {
+    this.topics = topics;
+    this.encoder = encoder;
+    this.admission = admission;
+    this.time = time;
+  }
+
+  TopicManager topics() {
+    return topics;
+  }
 
   /**
    * Returns the append that stores the message. Always creates a missing topic, so that an accepted

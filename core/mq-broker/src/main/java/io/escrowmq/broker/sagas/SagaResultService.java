@@ -15,8 +15,16 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Serves the applications that query, await and cancel their sagas. Thread-safe; blocks. */
-record SagaResultService(SagaEngine engine, SagaEngine.Dependencies dependencies) {
+final class SagaResultService {
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+
+  private final SagaEngine engine;
+  private final SagaEngine.Dependencies dependencies;
+
+  SagaResultService(SagaEngine engine, SagaEngine.Dependencies dependencies) {
+    this.engine = engine;
+    this.dependencies = dependencies;
+  }
 
   /** Implements {@link SagaDesk#report}. */
   Optional<SagaDesk.Report> report(String saga, String key, Duration wait) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads and encodes the rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks. */
-record SagaTables(Tables tables) implements PayloadStore {
+final class SagaTables implements PayloadStore {
   static final QueueId EVENTS = new QueueId(SagaDesk.TOPIC, 0);
   static final String SAGAS = "saga";
   static final String PAYLOADS = "saga-payload";
@@ -32,6 +32,12 @@ record SagaTables(Tables tables) implements PayloadStore {
   private static final Bytes PROGRESS = Bytes.utf8("progress");
   private static final int VERSION = 1;
   private static final int TIME_DIGITS = 16;
+
+  private final Tables tables;
+
+  SagaTables(Tables tables) {
+    this.tables = tables;
+  }
 
   /**
    * The engine's progress.

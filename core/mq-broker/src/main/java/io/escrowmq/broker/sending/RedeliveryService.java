@@ -41,21 +41,47 @@ import java.util.concurrent.CompletionStage;
  * group's retry topic, or moves the message to the group's dead-letter topic (source of names and
  * rules: Apache RocketMQ 4.x/5.x, CONSUMER_SEND_MSG_BACK). Non-blocking.
  */
-public record RedeliveryService(
-    BrokerRuntime runtime,
-    TopicManager topics,
-    GroupTable groups,
-    MessageWriter messageWriter,
-    SendRequestEncoder encoder,
-    DelayedMessageWriter delayed,
-    SendBackDeduplicator sendBacks,
-    DeliveryTimes deliveryTimes,
-    BrokerCounters counters) {
+public final class RedeliveryService {
 
   private static final int ONLY_QUEUE = 0;
 
   /** The producer group in which official consumers send their own retries. */
   private static final String OFFICIAL_RETRY_PRODUCER = "CLIENT_INNER_PRODUCER";
+
+  private final BrokerRuntime runtime;
+  private final TopicManager topics;
+  private final GroupTable groups;
+  private final MessageWriter messageWriter;
+  private final SendRequestEncoder encoder;
+  private final DelayedMessageWriter delayed;
+  private final SendBackDeduplicator sendBacks;
+  private final DeliveryTimes deliveryTimes;
+  private final BrokerCounters counters;
+
+  public RedeliveryService(
+      BrokerRuntime runtime,
+      TopicManager topics,
+      GroupTable groups,
+      MessageWriter messageWriter,
+      SendRequestEncoder encoder,
+      DelayedMessageWriter delayed,
+      SendBackDeduplicator sendBacks,
+      DeliveryTimes deliveryTimes,
+      BrokerCounters counters) {
+    this.runtime = runtime;
+    this.topics = topics;
+    this.groups = groups;
+    this.messageWriter = messageWriter;
+    this.encoder = encoder;
+    this.delayed = delayed;
+    this.sendBacks = sendBacks;
+    this.deliveryTimes = deliveryTimes;
+    this.counters = counters;
+  }
+
+  public SendBackDeduplicator sendBacks() {
+    return sendBacks;
+  }
 
   /** Schedules a retry of a stored message, or appends a copy to the dead-letter topic. */
   public CompletionStage<Void> sendBack(SendBackRequest request) {

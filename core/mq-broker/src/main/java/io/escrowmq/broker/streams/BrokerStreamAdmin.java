@@ -21,9 +21,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Serves operators' queries and actions on stream applications. Thread-safe; blocks. */
-record BrokerStreamAdmin(
-    StreamEngine.Dependencies dependencies, ApplicationRegistry registry, FetchWaiters fetchWaiters)
-    implements StreamDesk {
+final class BrokerStreamAdmin implements StreamDesk {
+
+  private final StreamEngine.Dependencies dependencies;
+  private final ApplicationRegistry registry;
+  private final FetchWaiters fetchWaiters;
+
+  BrokerStreamAdmin(
+      StreamEngine.Dependencies dependencies,
+      ApplicationRegistry registry,
+      FetchWaiters fetchWaiters) {
+    this.dependencies = dependencies;
+    this.registry = registry;
+    this.fetchWaiters = fetchWaiters;
+  }
 
   @Override
   public List<StreamApplication> list() {

@@ -15,7 +15,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Looks up the queues that stream applications read. Thread-safe; blocks. */
-record InputQueues(StreamEngine.Dependencies dependencies) {
+final class InputQueues {
+
+  private final StreamEngine.Dependencies dependencies;
+
+  InputQueues(StreamEngine.Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
   List<QueueId> of(String topic) {
     return dependencies.topicManager().readQueues(topic);
   }

@@ -21,7 +21,7 @@ import java.util.Optional;
  * Deletes the state stores that an application's row marks for deletion; see {@link StoreDeletion}.
  * Blocks.
  */
-record StateStoreDeleter(StreamTables tables, ApplicationState application) {
+final class StateStoreDeleter {
 
   private static final int PAGE_ROWS = 256;
 
@@ -30,6 +30,14 @@ record StateStoreDeleter(StreamTables tables, ApplicationState application) {
    * can apply commits only until the first successful write has fenced that owner.
    */
   private static final int MAX_ATTEMPTS = 20;
+
+  private final StreamTables tables;
+  private final ApplicationState application;
+
+  StateStoreDeleter(StreamTables tables, ApplicationState application) {
+    this.tables = tables;
+    this.application = application;
+  }
 
   /** Does nothing unless a store is marked. Continues a deletion that was interrupted. */
   void run() {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Applies a stream commit as one batch. Thread-safe; blocks. */
-record StreamCommitter(StreamEngine.Dependencies dependencies) {
+final class StreamCommitter {
   /**
    * The maximum number of attempts of a commit. An attempt fails if the task rows changed between
    * the read and the write.
@@ -34,6 +34,12 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
       new Step.Retry<>(MAX_ATTEMPTS, () -> Commit.Verdict.FENCED);
 
   private static final int LOOKUP_BATCH_SIZE = 64;
+
+  private final StreamEngine.Dependencies dependencies;
+
+  StreamCommitter(StreamEngine.Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
 
   Commit.Verdict apply(ApplicationState application, Commit commit, InetSocketAddress from) {
     CommitRules.check(commit, application.row(), dependencies.maxChanges());

@@ -30,13 +30,25 @@ import java.util.stream.IntStream;
  * up to that end offset has therefore received every event that the tasks had sent at their
  * reported progress. Thread-safe; blocks.
  */
-record StreamEventReader(
-    StreamEngine.Dependencies dependencies,
-    ApplicationRegistry registry,
-    FetchWaiters fetchWaiters,
-    StoreFrontier storeFrontier) {
+final class StreamEventReader {
   private static final int MAX_CURSORS =
       StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
+
+  private final StreamEngine.Dependencies dependencies;
+  private final ApplicationRegistry registry;
+  private final FetchWaiters fetchWaiters;
+  private final StoreFrontier storeFrontier;
+
+  StreamEventReader(
+      StreamEngine.Dependencies dependencies,
+      ApplicationRegistry registry,
+      FetchWaiters fetchWaiters,
+      StoreFrontier storeFrontier) {
+    this.dependencies = dependencies;
+    this.registry = registry;
+    this.fetchWaiters = fetchWaiters;
+    this.storeFrontier = storeFrontier;
+  }
 
   private record QueueEvents(PackedEvents packed, List<ReadEvents.Gap> gaps) {
     static final QueueEvents NONE = new QueueEvents(PackedEvents.NONE, List.of());

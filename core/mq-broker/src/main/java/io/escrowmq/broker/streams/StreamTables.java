@@ -19,10 +19,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
-record StreamTables(Storage storage) {
+final class StreamTables {
   static final String APPLICATIONS = "stream-applications";
   static final String TASKS = "stream-tasks";
   static final String STATE = WriteBatch.STATE_TABLE;
+
+  private final Storage storage;
+
+  StreamTables(Storage storage) {
+    this.storage = storage;
+  }
+
+  Storage storage() {
+    return storage;
+  }
 
   /**
    * Task rows as they were read.

@@ -7,11 +7,39 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.function.BiPredicate;
 
 /** The checks that apply to every request for messages. Thread-safe. */
-public record ReadChecks(
-    GroupTable groups,
-    TopicManager topics,
-    GroupRateLimiter throttle,
-    BiPredicate<String, String> readsAsStream) {
+public final class ReadChecks {
+
+  private final GroupTable groups;
+  private final TopicManager topics;
+  private final GroupRateLimiter throttle;
+  private final BiPredicate<String, String> readsAsStream;
+
+  public ReadChecks(
+      GroupTable groups,
+      TopicManager topics,
+      GroupRateLimiter throttle,
+      BiPredicate<String, String> readsAsStream) {
+    this.groups = groups;
+    this.topics = topics;
+    this.throttle = throttle;
+    this.readsAsStream = readsAsStream;
+  }
+
+  public GroupTable groups() {
+    return groups;
+  }
+
+  public TopicManager topics() {
+    return topics;
+  }
+
+  public GroupRateLimiter throttle() {
+    return throttle;
+  }
+
+  public BiPredicate<String, String> readsAsStream() {
+    return readsAsStream;
+  }
 
   /** Creates the group if it does not exist and auto-creation is enabled. May block. */
   public void ensure(String group) {

@@ -13,11 +13,22 @@ import java.util.Optional;
 /**
  * Reads the topics of a broker on another server from its rows in the shared store. Blocking,
  * stateless.
- *
- * @param settings the settings of the remote broker
- * @param tables the tables of the remote broker
  */
-public record StoredTopics(BrokerSettings settings, Tables tables) {
+public final class StoredTopics {
+
+  private final BrokerSettings settings;
+  private final Tables tables;
+
+  /**
+   * Creates an instance.
+   *
+   * @param settings the settings of the remote broker
+   * @param tables the tables of the remote broker
+   */
+  public StoredTopics(BrokerSettings settings, Tables tables) {
+    this.settings = settings;
+    this.tables = tables;
+  }
 
   /**
    * Returns the result that the broker would give for {@link
