@@ -6,6 +6,11 @@
   <module name="FileLength">
     <property name="max" value="${maxFileLines}" />
   </module>
+  <module name="SuppressionSingleFilter">
+    <!-- A composition root only creates and wires other classes (ADR 24). -->
+    <property name="id" value="ConstructorParameters" />
+    <property name="files" value="Components\.java$" />
+  </module>
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="60" />
@@ -17,6 +22,7 @@
     </module>
     <module name="ParameterNumber">
       <!-- A service takes its dependencies one by one. -->
+      <property name="id" value="ConstructorParameters" />
       <property name="max" value="12" />
       <property name="tokens" value="CTOR_DEF" />
     </module>

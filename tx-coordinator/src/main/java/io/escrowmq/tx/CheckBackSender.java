@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.tx.TransactionStateMachine.CheckStep;
+import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.CheckChannel.CheckSendResult;
 import io.escrowmq.tx.requests.DecisionMaker;
@@ -44,7 +45,10 @@ final class CheckBackSender {
   private static final int ANSWERED_GENERATION_SIZE = 50_000;
 
   private final Storage storage;
-  private final CheckScheduler.CheckContext context;
+  private final TransactionStateMachine stateMachine;
+  private final CheckChannel channel;
+  private final TransactionEventReporter events;
+  private final GroupCheckSchedule schedule;
   private final Consumer<TxHandle> onAttributesChanged;
   private final Function<DecisionRequest, CompletionStage<Ended>> decider;
   private final GroupCheckRateLimiters rateLimiters;
@@ -63,16 +67,23 @@ final class CheckBackSender {
    */
   CheckBackSender(
       Storage storage,
-      CheckScheduler.CheckContext context,
+      TransactionStateMachine stateMachine,
+      CheckChannel channel,
+      TransactionEventReporter events,
+      GroupCheckSchedule schedule,
       GroupCheckRateLimiters rateLimiters,
       Consumer<TxHandle> onAttributesChanged,
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.decider = decider;
     this.storage = storage;
-    this.context = context;
+    this.stateMachine = stateMachine;
+    this.channel = channel;
+    this.events = events;
+    this.schedule = schedule;
     this.rateLimiters = rateLimiters;
     this.onAttributesChanged = onAttributesChanged;
-    this.correction = new CheckTimeCorrector(storage, context, onAttributesChanged);
+    this.correction =
+        new CheckTimeCorrector(storage, stateMachine, events, schedule, onAttributesChanged);
   }
 
   /** The result of handling one due transaction. */
@@ -158,8 +169,8 @@ final class CheckBackSender {
    */
   boolean processSchedule(long nowMs) {
     boolean done = true;
-    for (String group : context.schedule().groups()) {
-      if (!rateLimiters.isWaiting(group) && context.schedule().isDue(group, nowMs)) {
+    for (String group : schedule.groups()) {
+      if (!rateLimiters.isWaiting(group) && schedule.isDue(group, nowMs)) {
         done &= processSchedule(group, rateLimiters.of(group, nowMs), nowMs);
       }
     }
@@ -168,13 +179,13 @@ final class CheckBackSender {
 
   private boolean processSchedule(String group, GroupCheckRateLimiter limiter, long nowMs) {
     while (limiter.hasToken() && !isFull()) {
-      Optional<TxHandle> next = context.schedule().take(group, nowMs);
+      Optional<TxHandle> next = schedule.take(group, nowMs);
       if (next.isEmpty()) {
         return true;
       }
       visitIfDue(group, next.get(), nowMs);
     }
-    return !limiter.connected() || !context.schedule().isDue(group, nowMs);
+    return !limiter.connected() || !schedule.isDue(group, nowMs);
   }
 
   private void visitIfDue(String group, TxHandle handle, long nowMs) {
@@ -190,7 +201,7 @@ final class CheckBackSender {
       return;
     }
     if (entry.get().wakeAtMs() > nowMs) {
-      context.schedule().add(group, handle, entry.get().wakeAtMs());
+      schedule.add(group, handle, entry.get().wakeAtMs());
     } else {
       visit(entry.get(), nowMs);
     }
@@ -204,7 +215,7 @@ final class CheckBackSender {
    */
   VisitResult visit(HoldEntry entry, long nowMs) {
     try {
-      return switch (context.stateMachine().check(entry, nowMs)) {
+      return switch (stateMachine.check(entry, nowMs)) {
         case CheckStep.Park park ->
             runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park, nowMs));
         case CheckStep.GiveUp giveUp ->
@@ -213,8 +224,8 @@ final class CheckBackSender {
       };
     } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
       // A problem with one transaction must not delay the others.
-      context.events().checkError("Transaction " + entry.id() + " could not be checked", e);
-      track(write(context.stateMachine().postponed(entry, nowMs)));
+      events.checkError("Transaction " + entry.id() + " could not be checked", e);
+      track(write(stateMachine.postponed(entry, nowMs)));
       return VisitResult.HANDLED;
     }
   }
@@ -223,11 +234,11 @@ final class CheckBackSender {
     String group = due.attributes().producerGroup();
     GroupCheckRateLimiter limiter = rateLimiters.of(group, nowMs);
     if (!limiter.connected()) {
-      context.schedule().add(group, due.handle(), entry.wakeAtMs());
+      schedule.add(group, due.handle(), entry.wakeAtMs());
       return VisitResult.NO_PRODUCER;
     }
     if (!limiter.hasToken()) {
-      context.schedule().add(group, due.handle(), entry.wakeAtMs());
+      schedule.add(group, due.handle(), entry.wakeAtMs());
       rateLimiters.backlog(group);
       return VisitResult.BACKLOG;
     }
@@ -286,13 +297,13 @@ final class CheckBackSender {
   }
 
   private CompletionStage<Void> park(CheckStep.Park park, long nowMs) {
-    TransactionSpans spans = context.events().spans();
+    TransactionSpans spans = events.spans();
     List<TracedMessage> traced = spans.messagesOf(park.handle());
     return write(park.batch())
         .thenAccept(receipt -> {
           onAttributesChanged.accept(park.handle());
           if (receipt.applied()) {
-            context.events().parked(park);
+            events.parked(park);
             spans.record(
                 new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
                 traced,
@@ -316,19 +327,17 @@ final class CheckBackSender {
     CheckRequest request = buildRequest(due, held);
     return sendAndTrace(request, nowMs)
         .exceptionally(e -> {
-          context
-              .events()
-              .checkError("A check-back to group " + request.producerGroup() + " failed", e);
+          events.checkError("A check-back to group " + request.producerGroup() + " failed", e);
           return new CheckSendResult.NotWritten();
         })
         .thenCompose(result -> onSendResult(due, request, result, ticket, nowMs));
   }
 
   private CompletionStage<CheckSendResult> sendAndTrace(CheckRequest request, long nowMs) {
-    TransactionSpans spans = context.events().spans();
+    TransactionSpans spans = events.spans();
     List<TracedMessage> traced = spans.messagesOf(request.handle());
     CompletionStage<CheckSendResult> sent =
-        GuardedStages.guarded(() -> context.channel().sendCheckBack(request));
+        GuardedStages.guarded(() -> channel.sendCheckBack(request));
     if (traced.isEmpty()) {
       return sent;
     }
@@ -371,14 +380,14 @@ final class CheckBackSender {
       Optional<Duration> after,
       Ticket ticket,
       long nowMs) {
-    context.events().checkSent();
+    events.checkSent();
     if (!inFlight.replace(due.handle(), ticket, ticket.whileRecording())) {
       // The check-back was abandoned in the meantime, and may have been sent again with the same
       // attempt number.
       return CompletableFuture.completedFuture(null);
     }
     HoldAttributes next = due.attributes().withCheckSent(clientId, nowMs);
-    WriteBatch batch = context.stateMachine().afterCheckSent(due, next, after, nowMs);
+    WriteBatch batch = stateMachine.afterCheckSent(due, next, after, nowMs);
     return write(batch)
         .whenComplete((receipt, error) -> {
           onAttributesChanged.accept(due.handle());
@@ -394,7 +403,7 @@ final class CheckBackSender {
   }
 
   private void scheduleAt(CheckRequest request, long atMs) {
-    context.schedule().add(request.producerGroup(), request.handle(), atMs);
+    schedule.add(request.producerGroup(), request.handle(), atMs);
   }
 
   private CheckRequest buildRequest(CheckStep.SendCheckBack due, HeldMessage held) {
@@ -419,7 +428,7 @@ final class CheckBackSender {
         stage
             .<@Nullable Object>handle((value, error) -> {
               if (error != null) {
-                context.events().checkError("A check-back could not be recorded", error);
+                events.checkError("A check-back could not be recorded", error);
               }
               return value;
             })

@@ -88,25 +88,31 @@ final class CheckScheduler implements AutoCloseable {
   CheckScheduler(
       Storage storage,
       TimeSource time,
-      CheckContext context,
+      TransactionStateMachine stateMachine,
+      CheckPolicy policy,
+      CheckChannel channel,
+      TransactionEventReporter events,
+      GroupCheckSchedule schedule,
       Consumer<TxHandle> onAttributesChanged,
       Function<DecisionRequest, CompletionStage<Ended>> decider,
       Supplier<CompletableFuture<?>> resumeReleases) {
     this.resumeReleases = resumeReleases;
     this.storage = storage;
     this.time = time;
-    this.events = context.events();
-    this.rateLimiters = new GroupCheckRateLimiters(context.policy(), context.channel());
-    this.sender = new CheckBackSender(storage, context, rateLimiters, onAttributesChanged, decider);
+    this.events = events;
+    this.rateLimiters = new GroupCheckRateLimiters(policy, channel);
+    this.sender =
+        new CheckBackSender(
+            storage,
+            stateMachine,
+            channel,
+            events,
+            schedule,
+            rateLimiters,
+            onAttributesChanged,
+            decider);
     this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
   }
-
-  record CheckContext(
-      TransactionStateMachine stateMachine,
-      CheckPolicy policy,
-      CheckChannel channel,
-      TransactionEventReporter events,
-      GroupCheckSchedule schedule) {}
 
   /**
    * The result of one run of the scheduler.

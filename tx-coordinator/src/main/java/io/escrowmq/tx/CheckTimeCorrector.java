@@ -25,7 +25,9 @@ final class CheckTimeCorrector {
   private static final int PAGE_SIZE = 1024;
 
   private final Storage storage;
-  private final CheckScheduler.CheckContext context;
+  private final TransactionStateMachine stateMachine;
+  private final TransactionEventReporter events;
+  private final GroupCheckSchedule schedule;
   private final Consumer<TxHandle> onAttributesChanged;
   private final AtomicReference<@Nullable ClockStep> pendingStep = new AtomicReference<>();
   private @Nullable ClockStep step;
@@ -33,10 +35,14 @@ final class CheckTimeCorrector {
 
   CheckTimeCorrector(
       Storage storage,
-      CheckScheduler.CheckContext context,
+      TransactionStateMachine stateMachine,
+      TransactionEventReporter events,
+      GroupCheckSchedule schedule,
       Consumer<TxHandle> onAttributesChanged) {
     this.storage = storage;
-    this.context = context;
+    this.stateMachine = stateMachine;
+    this.events = events;
+    this.schedule = schedule;
     this.onAttributesChanged = onAttributesChanged;
   }
 
@@ -84,31 +90,26 @@ final class CheckTimeCorrector {
 
   private Optional<CompletableFuture<?>> correct(HoldEntry entry, ClockStep current, long nowMs) {
     try {
-      return context
-          .stateMachine()
+      return stateMachine
           .corrected(entry, current, nowMs)
           .map(batch ->
               storage
                   .write(batch)
                   .thenAccept(receipt -> written(entry, batch, receipt))
                   .exceptionally(error -> {
-                    context
-                        .events()
-                        .checkError(
-                            "A check-back could not be rescheduled after the clock was set back",
-                            error);
+                    events.checkError(
+                        "A check-back could not be rescheduled after the clock was set back",
+                        error);
                     return null;
                   })
                   .toCompletableFuture());
     } catch (IllegalArgumentException | IllegalStateException e) {
       // A problem with one transaction must not delay the others.
-      context
-          .events()
-          .checkError(
-              "The check-back of "
-                  + entry.id()
-                  + " could not be rescheduled after the clock was set back",
-              e);
+      events.checkError(
+          "The check-back of "
+              + entry.id()
+              + " could not be rescheduled after the clock was set back",
+          e);
       return Optional.empty();
     }
   }
@@ -118,7 +119,7 @@ final class CheckTimeCorrector {
     onAttributesChanged.accept(handle);
     if (receipt.applied()) {
       String group = HoldAttributes.decode(entry.attributes()).orElseThrow().producerGroup();
-      context.schedule().add(group, handle, TransactionStateMachine.wakeAtMs(batch));
+      schedule.add(group, handle, TransactionStateMachine.wakeAtMs(batch));
     }
   }
 }

@@ -284,7 +284,7 @@ final class MultiMessageAppender {
       if (cacheable.isPresent() && after.members().size() <= MAX_CACHED_MESSAGES) {
         cache.put(transaction, new CachedTransaction(cacheable.get(), after));
       }
-      effects.events().spans().added(message, startMs);
+      effects.spans().added(message, startMs);
       return new Step.Complete<>(new Added(message.queue().queue(), false));
     }
     // The message could not be held, because its hold id is taken. That happens if a forgotten

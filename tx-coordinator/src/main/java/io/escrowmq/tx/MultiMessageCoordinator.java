@@ -54,6 +54,7 @@ public final class MultiMessageCoordinator {
   private final Storage storage;
   private final MultiMessageBatches batches;
   private final TransactionEffects effects;
+  private final TransactionEventReporter events;
   private final TransactionStateReader reader;
   private final MultiMessageRows rows;
   private final MultiMessageCommitReader committed;
@@ -74,15 +75,17 @@ public final class MultiMessageCoordinator {
       HandleGenerator handleGenerator,
       TransactionStateMachine stateMachine,
       TransactionEffects effects,
+      TransactionEventReporter events,
       DecisionLoop loop) {
     this.storage = storage;
     this.batches = new MultiMessageBatches(handleGenerator);
     this.effects = effects;
+    this.events = events;
     this.reader = new TransactionStateReader(storage);
     this.rows = new MultiMessageRows(storage);
     this.committed = new MultiMessageCommitReader(storage, handleGenerator);
     this.loop = loop;
-    this.releaser = new OrderedReleaser(storage, batches, effects);
+    this.releaser = new OrderedReleaser(storage, batches, effects, events);
     this.appender =
         new MultiMessageAppender(storage, handleGenerator, stateMachine, effects, loop, releaser);
     this.keyScanner = new UndecidedKeyScanner(storage, new CursorCipher(handleGenerator));
@@ -162,7 +165,7 @@ public final class MultiMessageCoordinator {
         () ->
             appender
                 .takeCached(handle)
-                .filter(_ -> !effects.events().spans().needsLoad(handle))
+                .filter(_ -> !events.spans().needsLoad(handle))
                 .map(it ->
                     loop.run(new EndState(it.anchor(), it.register(), List.of()), read, rules))
                 .orElseGet(() -> loop.run(read, rules))
@@ -188,9 +191,7 @@ public final class MultiMessageCoordinator {
     }
     return CompletableFuture.allOf(reloads.toArray(CompletableFuture<?>[]::new))
         .exceptionally(failure -> {
-          effects
-              .events()
-              .checkError("The outcome of a failed decision could not be read", failure);
+          events.checkError("The outcome of a failed decision could not be read", failure);
           return null;
         })
         .thenCompose(_ -> releaser.release());
@@ -296,7 +297,7 @@ public final class MultiMessageCoordinator {
         register.ordering().isCommitted()
             ? new TransactionState.Decided(Decision.COMMIT)
             : reader.read(request.handle());
-    effects.events().spans().load(request.handle());
+    events.spans().load(request.handle());
     boolean compared =
         request.named().isPresent()
             && request.decision().equals(Optional.of(Decision.COMMIT))

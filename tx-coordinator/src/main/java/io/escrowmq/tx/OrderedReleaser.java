@@ -28,16 +28,22 @@ final class OrderedReleaser {
   private final Storage storage;
   private final MultiMessageBatches batches;
   private final TransactionEffects effects;
+  private final TransactionEventReporter events;
   private final ReleaseOrder order = new ReleaseOrder(MAX_ORDERED_MESSAGES);
 
   /** Completes when the current series of batches ends; null if no batch is in flight. */
   private @Nullable CompletableFuture<Boolean> running;
 
   /** Loads the order from the store. Blocks. */
-  OrderedReleaser(Storage storage, MultiMessageBatches batches, TransactionEffects effects) {
+  OrderedReleaser(
+      Storage storage,
+      MultiMessageBatches batches,
+      TransactionEffects effects,
+      TransactionEventReporter events) {
     this.storage = storage;
     this.batches = batches;
     this.effects = effects;
+    this.events = events;
     MultiMessageRows rows = new MultiMessageRows(storage);
     Optional<Bytes> after = Optional.empty();
     do {
@@ -109,11 +115,9 @@ final class OrderedReleaser {
     synchronized (this) {
       running = null;
     }
-    effects
-        .events()
-        .checkError(
-            "The messages of committed ordered transactions could not be released",
-            GuardedStages.unwrapped(failure));
+    events.checkError(
+        "The messages of committed ordered transactions could not be released",
+        GuardedStages.unwrapped(failure));
     done.complete(false);
   }
 

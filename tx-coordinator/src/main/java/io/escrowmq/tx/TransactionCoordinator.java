@@ -50,6 +50,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private static final Step<Ended> COMMITTED = decided(Decision.COMMIT);
   private static final Step<Ended> ROLLED_BACK = decided(Decision.ROLLBACK);
 
+  private final TransactionEventReporter events;
   private final Storage storage;
   private final TimeSource time;
   private final HandleGenerator handleGenerator;
@@ -67,15 +68,20 @@ public final class TransactionCoordinator implements AutoCloseable {
       Storage storage,
       TimeSource time,
       HandleGenerator handleGenerator,
-      CheckScheduler.CheckContext context,
+      TransactionStateMachine stateMachine,
+      CheckPolicy policy,
+      CheckChannel channel,
+      TransactionEventReporter events,
+      GroupCheckSchedule schedule,
       CheckRuleRegistry rules) {
+    this.events = events;
     this.storage = storage;
     this.rules = rules;
     this.time = time;
     this.handleGenerator = handleGenerator;
-    this.stateMachine = context.stateMachine();
+    this.stateMachine = stateMachine;
     this.loop = new DecisionLoop(storage);
-    this.effects = new TransactionEffects(time, context.events(), context.schedule());
+    this.effects = new TransactionEffects(time, events, schedule);
     this.decisionAuthorizer =
         new DecisionAuthorizer(
             new TransactionStateReader(storage),
@@ -86,10 +92,19 @@ public final class TransactionCoordinator implements AutoCloseable {
                 new HeldMessageReader(storage, handleGenerator)),
             storage.escrow());
     this.multiMessage =
-        new MultiMessageCoordinator(storage, handleGenerator, stateMachine, effects, loop);
+        new MultiMessageCoordinator(storage, handleGenerator, stateMachine, effects, events, loop);
     this.scheduler =
         new CheckScheduler(
-            storage, time, context, this::evict, this::end, multiMessage::resumeReleases);
+            storage,
+            time,
+            stateMachine,
+            policy,
+            channel,
+            events,
+            schedule,
+            this::evict,
+            this::end,
+            multiMessage::resumeReleases);
   }
 
   private void evict(TxHandle handle) {
@@ -117,19 +132,21 @@ public final class TransactionCoordinator implements AutoCloseable {
         new TransactionEventReporter(
             time, listener, new TransactionSpans(storage, time, handleGenerator));
     CheckRuleRegistry rules = CheckRuleRegistry.open(storage, time, policy);
-    CheckScheduler.CheckContext context =
-        new CheckScheduler.CheckContext(
-            new TransactionStateMachine(rules, storage.maintenance().clock()),
-            policy,
-            channel,
-            events,
-            new GroupCheckSchedule(undecided(storage)));
-    return new TransactionCoordinator(storage, time, handleGenerator, context, rules);
+    return new TransactionCoordinator(
+        storage,
+        time,
+        handleGenerator,
+        new TransactionStateMachine(rules, storage.maintenance().clock()),
+        policy,
+        channel,
+        events,
+        new GroupCheckSchedule(undecided(storage)),
+        rules);
   }
 
   /** Sets the recorder for the spans of transactions. Call before the first request. */
   public void recordSpansWith(SpanRecorder recorder) {
-    effects.events().spans().recordWith(recorder);
+    events.spans().recordWith(recorder);
   }
 
   /** Returns the service for queries about open and decided transactions. */
@@ -205,14 +222,14 @@ public final class TransactionCoordinator implements AutoCloseable {
       // must be read for the audit record.
       Optional<TransactionState.Open> hint =
           request.decider().kind() == DecisionMaker.Kind.OPERATOR
-                  || effects.events().spans().needsLoad(request.handle())
+                  || events.spans().needsLoad(request.handle())
               ? Optional.empty()
               : recentlyOpened
                   .find(request.handle())
                   .filter(open -> !decisionAuthorizer.needsMessage(request, open));
       hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
       if (request.decider().answersForGroup()) {
-        effects.events().answered();
+        events.answered();
       }
       if (request.decision().isEmpty()) {
         return approved(request, hint.isPresent())
@@ -233,7 +250,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   private TransactionState readToDecide(DecisionRequest request) {
     TransactionState known = decisionAuthorizer.read(request);
-    effects.events().spans().load(request.handle());
+    events.spans().load(request.handle());
     return known;
   }
 
@@ -316,7 +333,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     statistics.put(BrokerStatistics.TRANSACTIONS_PARKED, count(counts, HoldKind.PARKED));
     statistics.put("transactions-oldest-open-ms", oldestOpenMs());
     statistics.put("transactions-waiting-for-producer", scheduler.waitingForProducer());
-    effects.events().addTo(statistics);
+    events.addTo(statistics);
     multiMessage.addTo(statistics);
     return statistics;
   }

@@ -31,8 +31,8 @@ final class TransactionEffects {
     return time;
   }
 
-  TransactionEventReporter events() {
-    return events;
+  TransactionSpans spans() {
+    return events.spans();
   }
 
   void held(TransactionStateMachine.Held held) {

@@ -250,14 +250,12 @@ final class CheckSchedulerTest {
     CheckBackSender checkBackSender =
         new CheckBackSender(
             scene.storage(),
-            new CheckScheduler.CheckContext(
-                new TransactionStateMachine(
-                    CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
-                    Optional.empty()),
-                CheckPolicy.DEFAULT,
-                scene.producers,
-                events,
-                new GroupCheckSchedule(0)),
+            new TransactionStateMachine(
+                CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
+                Optional.empty()),
+            scene.producers,
+            events,
+            new GroupCheckSchedule(0),
             new GroupCheckRateLimiters(CheckPolicy.DEFAULT, scene.producers),
             _ -> {},
             scene.coordinator()::end);

@@ -1,58 +1,34 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
-import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeMover;
 import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
-import io.escrowmq.broker.links.LinkDependencies;
+import io.escrowmq.broker.letters.DeadLetterAdmin;
+import io.escrowmq.broker.letters.DeadLetterCopier;
+import io.escrowmq.broker.links.LinkComponents;
 import io.escrowmq.broker.links.LinkEngine;
-import io.escrowmq.broker.links.TargetQueueRules;
-import io.escrowmq.broker.members.DeliveryTracker;
-import io.escrowmq.broker.members.MembershipService;
-import io.escrowmq.broker.messages.DeliveryTimes;
-import io.escrowmq.broker.messages.SendRequestEncoder;
-import io.escrowmq.broker.offsets.BrokerOffsetService;
-import io.escrowmq.broker.offsets.DeliveryHorizon;
-import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
 import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.broker.operating.BrokerTransactionAdmin;
 import io.escrowmq.broker.operating.CheckRulesAdmin;
-import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.operating.StoredValues;
 import io.escrowmq.broker.operating.UserTable;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
-import io.escrowmq.broker.pop.PopService;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.retention.TopicCleaner;
-import io.escrowmq.broker.runtime.AckLatencyHistogram;
 import io.escrowmq.broker.runtime.AppendPoller;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.CounterRates;
 import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
-import io.escrowmq.broker.sending.DelayedMessageCanceller;
-import io.escrowmq.broker.sending.DelayedMessageWriter;
-import io.escrowmq.broker.sending.IdempotentMessageWriter;
-import io.escrowmq.broker.sending.MessageAdmission;
-import io.escrowmq.broker.sending.RedeliveryService;
-import io.escrowmq.broker.sending.ReplyForwarder;
-import io.escrowmq.broker.sending.SendBackDeduplicator;
-import io.escrowmq.broker.sending.SendDeduplicator;
-import io.escrowmq.broker.sending.SendService;
-import io.escrowmq.broker.sending.TransactionService;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.streams.StreamEngine;
-import io.escrowmq.broker.topics.GroupRateLimiter;
-import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.streams.StreamComponents;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
@@ -85,15 +61,17 @@ final class BrokerComponents {
 
   final BrokerCore core;
   final AtomicReference<BrokerIdentity> identity;
-  final SendService sendService;
-  final PullService pullService;
-  final MembershipService membershipService;
-  final BrokerOffsetService offsetService;
+  final SendComponents sending;
+  final ReadComponents reading;
   final Operations operations;
-  final Engines engines;
+  final StreamComponents streams;
+  final LinkEngine links;
+  final OutboxService outboxes;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
+  private final SagaEngine sagas;
+  private final TopicCleaner cleaner;
 
   /**
    * Removes the append listener, the retention registration and the poller when closed. Null once
@@ -101,14 +79,6 @@ final class BrokerComponents {
    */
   private final AtomicReference<@Nullable Registration> registrations =
       new AtomicReference<>(() -> {});
-
-  /** The engines that run sagas, stream applications, links, outboxes and the cleanup of topics. */
-  record Engines(
-      SagaEngine sagas,
-      StreamEngine streams,
-      TopicCleaner cleaner,
-      LinkEngine links,
-      OutboxService outboxes) {}
 
   BrokerComponents(BrokerCore core, RandomBytesSource random) {
     this.core = core;
@@ -118,216 +88,137 @@ final class BrokerComponents {
         new AtomicReference<>(
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
-    SendService.Dependencies sending = sendDependencies();
-    ReadContext readContext = createReadContext(sending.redelivery());
-    sendService = new SendService(sending, settings, core.coordinator().multiMessage());
-    deviceSupport =
-        new DeviceSupport(
-            sending,
-            settings,
-            readContext,
-            core.authority(),
-            core.deviceAdmin(),
-            core.retentionClock());
-    pullService = createPullService(readContext);
-    core.offsets().setListener(pullService.changes());
-    membershipService =
-        new MembershipService(
-            core.registry(),
-            core.topicManager(),
-            readContext.filters(),
-            readContext.startOffsets());
-    offsetService = createOffsetService(readContext);
+    sending = new SendComponents(core, identity::get);
+    reading = new ReadComponents(core, sending.redelivery, this::readsAsStream);
+    deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
-    LinkEngine links = links(readContext, sending, random);
-    engines =
-        new Engines(
-            sagas(sending.admission()),
-            streams(readContext, sending),
-            core.newTopicCleaner(links.withUncopiedMessages(core.unread())),
-            links,
-            outboxes(sending));
-    operations = operations(readContext, sending);
+    links = links(random);
+    sagas = sagas();
+    streams = streams();
+    cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
+    outboxes = outboxes();
+    operations = operations();
     core.topicManager()
         .changes()
         .setReports(operations.groups().progress(), core.unread(), core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
   }
 
-  private BrokerOffsetService createOffsetService(ReadContext readContext) {
-    return new BrokerOffsetService(
-        core.storage(),
-        core.topicManager(),
-        core.offsets(),
-        readContext.checks(),
-        core.rewinds().guard(),
-        readContext.startOffsets(),
-        new DeliveryHorizon(
-            core.storage(), core.topicManager(), core.offsets(), readContext.time()));
+  private boolean readsAsStream(String group, String topic) {
+    return streams.engine.reads(group, topic);
   }
 
-  private SendService.Dependencies sendDependencies() {
-    MessageAdmission admission = admission(core.idGenerator());
-    AckLatencyHistogram acknowledged = core.counters().flow.acknowledged();
-    MessageWriter messageWriter =
-        new MessageWriter(core.storage(), core.admissionControl(), acknowledged);
-    DelayedMessageWriter delayed =
-        new DelayedMessageWriter(messageWriter, core.idGenerator(), core.counters());
-    RedeliveryService redeliveryService =
-        new RedeliveryService(
-            core.runtime(),
+  private DeviceSupport devices() {
+    PathRights permissions = new PathRights(core.authority(), core.settings().cluster());
+    DevicePublisher publisher =
+        new DevicePublisher(
+            core.admissionControl(),
             core.topicManager(),
-            core.registry().table(),
-            messageWriter,
-            encoder(),
-            delayed,
-            new SendBackDeduplicator(core.runtime().time()),
-            DeliveryTimes.by(core.settings()),
-            core.counters());
-    return new SendService.Dependencies(
-        core.admissionControl(),
+            sending.admission,
+            sending.messageWriter,
+            sending.keyed,
+            core.counters(),
+            permissions,
+            core.deviceAdmin());
+    return new DeviceSupport(
+        publisher,
+        core.settings(),
+        core.storage(),
+        core.runtime(),
         core.topicManager(),
         core.registry().table(),
-        messageWriter,
-        admission,
+        core.offsets(),
+        core.deviceAdmin(),
+        core.retentionClock());
+  }
+
+  private StreamComponents streams() {
+    return new StreamComponents(
+        core.settings(),
+        core.storage(),
+        core.runtime().time(),
+        core.admissionControl(),
+        core.topicManager(),
+        core.offsets(),
+        reading.checks,
+        sending.admission,
+        sending.messageWriter,
+        sending.encoder,
         core.idGenerator(),
-        delayed,
-        new DelayedMessageCanceller(
-            messageWriter, core.runtime().workers(), core.audit(), core.counters()),
-        new IdempotentMessageWriter(
-            admission, core.runtime(), messageWriter, delayed, core.counters()),
-        new SendDeduplicator(core.storage(), core.runtime(), core.idGenerator(), core.counters()),
-        new TransactionService(
-            core.coordinator(), core.admissionControl(), core.checks(), acknowledged),
-        redeliveryService,
-        new ReplyForwarder(
-            core.registry().clients(), encoder(), core.runtime().time(), core.authority()),
+        sending.redelivery,
+        reading.membershipService,
+        core.clock(),
         core.audit(),
         core.counters());
   }
 
-  private SendRequestEncoder encoder() {
-    return new SendRequestEncoder(identity::get);
-  }
-
-  private MessageAdmission admission(IdGenerator idGenerator) {
-    return new MessageAdmission(
-        core.settings(),
-        core.admissionControl(),
-        core.topicManager(),
-        idGenerator,
-        encoder(),
-        core.runtime().time());
-  }
-
-  private ReadContext createReadContext(RedeliveryService redeliveryService) {
-    GroupRateLimiter groupRateLimiter = new GroupRateLimiter(core.runtime().time());
-    ReadChecks checks =
-        new ReadChecks(
-            core.registry().table(),
+  private LinkEngine links(RandomBytesSource random) {
+    return new LinkComponents(
+            core.settings(),
+            core.storage(),
+            core.runtime().time(),
+            core.admissionControl(),
             core.topicManager(),
-            groupRateLimiter,
-            (group, topic) -> engines.streams().reads(group, topic));
-    TimeSource time = core.runtime().time();
-    return new ReadContext(
-        core.storage(),
-        core.runtime(),
-        core.admissionControl(),
-        checks,
-        new FilterCompiler(),
-        core.offsets(),
-        new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time),
-        new DeliveryTracker(time),
-        redeliveryService,
-        core.counters());
-  }
-
-  private StreamEngine streams(ReadContext readContext, SendService.Dependencies sending) {
-    return new StreamEngine(
-        new StreamEngine.Dependencies(
-            readContext,
-            sending.messageWriter(),
-            sending.admission(),
-            membershipService,
-            encoder(),
-            core.idGenerator(),
-            core.audit(),
-            core.settings(),
-            core.clock()));
-  }
-
-  private LinkEngine links(
-      ReadContext readContext, SendService.Dependencies sending, RandomBytesSource random) {
-    return new LinkEngine(
-        new LinkDependencies(
-            core.settings(),
-            readContext,
-            sending,
+            core.registry().table(),
+            core.offsets(),
+            reading.checks,
+            reading.filters,
+            sending.admission,
+            sending.messageWriter,
             deviceSupport,
             core.authority(),
             core.quotas().manager(),
             core.retentionClock(),
-            new TargetQueueRules(core.storage().log(), core.topicManager())),
-        random);
+            core.audit(),
+            core.counters())
+        .newEngine(random);
   }
 
-  private OutboxService outboxes(SendService.Dependencies sending) {
+  private OutboxService outboxes() {
     return new OutboxService(
-        sending.messageWriter(),
-        sending.admission(),
+        sending.messageWriter,
+        sending.admission,
         core.counters(),
         core.runtime(),
         new RelayRegistry(core.storage(), core.audit(), core.runtime().time()));
   }
 
-  private SagaEngine sagas(MessageAdmission admission) {
+  private SagaEngine sagas() {
     SagaMessageEncoder sagaEncoder =
-        new SagaMessageEncoder(core.topicManager(), encoder(), admission, core.runtime().time());
+        new SagaMessageEncoder(
+            core.topicManager(), sending.encoder, sending.admission, core.runtime().time());
     return new SagaEngine(
-        new SagaEngine.Dependencies(
-            core.storage(),
-            core.runtime(),
-            core.admissionControl(),
-            sagaEncoder,
-            core.audit(),
-            core.counters()));
+        core.storage(),
+        core.runtime(),
+        core.admissionControl(),
+        sagaEncoder,
+        core.audit(),
+        core.counters());
   }
 
-  private PullService createPullService(ReadContext readContext) {
-    StoredRequestModes modes =
-        new StoredRequestModes(
-            core.storage(), core.topicManager(), core.registry().table(), core.audit());
-    PopService popService =
-        new PopService(
-            readContext,
-            core.settings(),
-            modes,
-            core.registry().consumers().modes(),
-            core.idGenerator().firstNumber());
-    return new PullService(
-        readContext, core.registry(), popService, core.settings(), core.rewinds().guard());
-  }
-
-  private Operations operations(ReadContext readContext, SendService.Dependencies sending) {
+  private Operations operations() {
     BrokerGroupDirectory directory =
         new BrokerGroupDirectory(
             core.registry(),
             core.topicManager(),
             core.offsets(),
-            offsetService,
+            reading.offsetService,
             core.storage().escrow(),
-            readContext,
-            pullService,
-            engines.streams()::requireNotStreamGroup);
+            core.storage(),
+            core.runtime().time(),
+            reading.deliveries,
+            sending.redelivery,
+            reading.pullService,
+            streams.engine::requireNotStreamGroup);
     return new BrokerOperations(
         directory,
         new StoredValues(core.storage(), core.audit()),
         this::statistics,
         rates::all,
         transactionAdmin(),
-        new BrokerMessageAdmin(readContext, core.registry(), sending, encoder(), directory),
-        engines.sagas().admin(core.settings().transactions().fourEyes()),
-        engines.streams().admin(),
+        messageAdmin(directory),
+        sagas.admin(core.settings().transactions().fourEyes()),
+        streams.admin,
         core.authority().jobTable(),
         core.deviceAdmin(),
         core.quotas(),
@@ -337,6 +228,34 @@ final class BrokerComponents {
         core.unread(),
         this::isReady,
         core.runtime().time().nowMs());
+  }
+
+  private BrokerMessageAdmin messageAdmin(BrokerGroupDirectory directory) {
+    DeadLetterCopier copier =
+        new DeadLetterCopier(core.topicManager(), sending.admission, sending.encoder);
+    DeadLetterAdmin deadLetters =
+        new DeadLetterAdmin(
+            core.storage(),
+            core.runtime().time(),
+            core.admissionControl(),
+            core.topicManager(),
+            core.offsets(),
+            reading.checks,
+            core.counters(),
+            core.registry(),
+            sending.messageWriter,
+            core.audit(),
+            copier);
+    return new BrokerMessageAdmin(
+        core.storage(),
+        core.runtime().time(),
+        core.topicManager(),
+        core.offsets(),
+        reading.filters,
+        sending.canceller,
+        core.registry(),
+        deadLetters,
+        directory);
   }
 
   private boolean isReady() {
@@ -358,13 +277,12 @@ final class BrokerComponents {
   }
 
   void start() {
-    engines.links().start();
+    links.start();
     BrokerRuntime runtime = core.runtime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
     core.unread().recordInterruptedDeletions();
-    Registration readers =
-        engines.cleaner().start(engines.links().withUncopiedMessages(core.unread()));
+    Registration readers = cleaner.start(links.withUncopiedMessages(core.unread()));
     AppendPoller poll = new AppendPoller(log, runtime, this::watchedQueues, this::appended);
     registrations.set(() -> {
       waiting.close();
@@ -377,7 +295,7 @@ final class BrokerComponents {
 
     core.delivery().start();
     core.coordinator().recordSpansWith(runtime.spans());
-    engines.sagas().start();
+    sagas.start();
     BrokerSettings settings = core.settings();
     periodicTaskRunner.every(
         settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
@@ -385,7 +303,7 @@ final class BrokerComponents {
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
         "removing old messages",
-        () -> core.applyRetention(engines.cleaner(), engines.sagas()));
+        () -> core.applyRetention(cleaner, sagas));
     periodicTaskRunner.nowAndEvery(
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",
@@ -400,18 +318,18 @@ final class BrokerComponents {
   }
 
   private void appended(QueueId queue) {
-    pullService.appended(queue);
-    engines.sagas().appended(queue);
-    engines.streams().appended(queue);
-    engines.links().appended(queue);
+    reading.pullService.appended(queue);
+    sagas.appended(queue);
+    streams.engine.appended(queue);
+    links.appended(queue);
     deviceSupport.appended(queue);
   }
 
   private Set<QueueId> watchedQueues() {
-    Set<QueueId> all = new HashSet<>(pullService.watchedQueues());
-    all.addAll(engines.sagas().watchedQueues());
-    all.addAll(engines.streams().watchedQueues());
-    all.addAll(engines.links().watchedQueues());
+    Set<QueueId> all = new HashSet<>(reading.pullService.watchedQueues());
+    all.addAll(sagas.watchedQueues());
+    all.addAll(streams.engine.watchedQueues());
+    all.addAll(links.watchedQueues());
     all.addAll(deviceSupport.watchedQueues());
     return all;
   }
@@ -421,33 +339,34 @@ final class BrokerComponents {
    * yet.
    */
   IntakeManager intakes(IdGenerator idGenerator) {
-    TimeSource time = core.runtime().time();
     IntakeRowConverter messages =
         new IntakeRowConverter(
-            core.settings(), core.topicManager(), encoder(), admission(idGenerator));
+            core.settings(),
+            core.topicManager(),
+            sending.encoder,
+            sending.newAdmission(idGenerator));
     return new IntakeManager(
-        new IntakeMover.Dependencies(
-            core.admissionControl(), messages, core.writes(), core.counters(), time));
+        core.runtime().time(), core.admissionControl(), messages, core.writes(), core.counters());
   }
 
   Map<String, Long> statistics() {
     Map<String, Long> statistics = new TreeMap<>();
     core.addTo(statistics);
-    engines.cleaner().addTo(statistics);
-    pullService.addTo(statistics);
+    cleaner.addTo(statistics);
+    reading.pullService.addTo(statistics);
     deviceSupport.addTo(statistics);
-    engines.sagas().addTo(statistics);
-    engines.links().addTo(statistics);
+    sagas.addTo(statistics);
+    links.addTo(statistics);
     return statistics;
   }
 
   private void stopServing() {
-    engines.sagas().close();
+    sagas.close();
     core.admissionControl().close();
-    engines.streams().close();
-    engines.links().close();
-    engines.outboxes().close();
-    pullService.close();
+    streams.engine.close();
+    links.close();
+    outboxes.close();
+    reading.pullService.close();
     core.quotas().manager().close();
   }
 
@@ -493,8 +412,8 @@ final class BrokerComponents {
   }
 
   private void scanClients() {
-    membershipService.expire();
-    pullService.expire();
-    pullService.moveResentMessages();
+    reading.membershipService.expire();
+    reading.pullService.expire();
+    reading.resentMessageMover.run();
   }
 }

@@ -73,10 +73,10 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     this.intakeManager = intakeManager;
     this.threads = threads;
     QuotaManager quotas = components.core.quotas().manager();
-    this.sending = quotas.throttled(components.sendService);
-    this.consuming = quotas.throttled(components.pullService);
-    this.streams = quotas.throttled(components.engines.streams());
-    this.outboxes = quotas.throttled(components.engines.outboxes());
+    this.sending = quotas.throttled(components.sending.service);
+    this.consuming = quotas.throttled(components.reading.pullService);
+    this.streams = quotas.throttled(components.streams.engine);
+    this.outboxes = quotas.throttled(components.outboxes);
   }
 
   /**
@@ -252,7 +252,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * the links that its settings declare.
    */
   public LinkEngine linkEngine() {
-    return components.engines.links();
+    return components.links;
   }
 
   @Override
@@ -285,12 +285,12 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   @Override
   public GroupServices groups() {
-    return components.membershipService;
+    return components.reading.membershipService;
   }
 
   @Override
   public OffsetServices offsets() {
-    return components.offsetService;
+    return components.reading.offsetService;
   }
 
   @Override

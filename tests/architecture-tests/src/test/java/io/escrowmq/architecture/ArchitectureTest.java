@@ -1,5 +1,6 @@
 package io.escrowmq.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
 import static com.tngtech.archunit.core.domain.JavaModifier.STATIC;
 import static com.tngtech.archunit.core.domain.JavaModifier.SYNTHETIC;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -59,6 +60,8 @@ final class ArchitectureTest {
           "java.util.Random", Set.of("<init>"),
           "java.security.SecureRandom", Set.of("<init>"),
           "java.util.concurrent.ThreadLocalRandom", Set.of("current"));
+
+  private static final String COMPOSITION_ROOT_SUFFIX = "Components";
 
   /** The classes that the build generates from the gRPC protocol's definition. */
   private static final String GENERATED = "/io/escrowmq/protocol/grpc/v2/";
@@ -239,12 +242,18 @@ final class ArchitectureTest {
   void classesStaySmall() {
     classes()
         .that(predicate("are not records", type -> !type.isRecord()))
+        .and()
+        .haveSimpleNameNotEndingWith(COMPOSITION_ROOT_SUFFIX)
         .should(
             condition(
-                "have at most " + MAX_INSTANCE_FIELDS + " instance fields",
+                "have at most "
+                    + MAX_INSTANCE_FIELDS
+                    + " instance fields besides their dependencies",
                 (type, problem) -> {
                   long fields =
-                      type.getFields().stream().filter(ArchitectureTest::isInstanceState).count();
+                      type.getFields().stream()
+                          .filter(it -> isInstanceState(it) && !isDependency(it))
+                          .count();
                   if (fields > MAX_INSTANCE_FIELDS) {
                     problem.accept(type.getName() + " has " + fields + " instance fields");
                   }
@@ -328,6 +337,17 @@ final class ArchitectureTest {
 
   private static boolean isInstanceState(JavaField field) {
     return !field.getModifiers().contains(STATIC) && !field.getModifiers().contains(SYNTHETIC);
+  }
+
+  /**
+   * Whether the field keeps a constructor argument of one of the server's own types. Checkstyle
+   * limits the number of these arguments.
+   */
+  private static boolean isDependency(JavaField field) {
+    return field.getModifiers().contains(FINAL)
+        && Modules.of(field.getRawType()).isPresent()
+        && field.getOwner().getConstructors().stream()
+            .anyMatch(it -> it.getRawParameterTypes().contains(field.getRawType()));
   }
 
   private static JavaClass outermost(JavaClass type) {

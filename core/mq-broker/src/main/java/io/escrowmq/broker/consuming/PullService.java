@@ -1,18 +1,23 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DeliverySpans;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRateLimiter;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -26,6 +31,7 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,7 +67,13 @@ public final class PullService implements ConsumeServices {
    */
   private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final ReadContext readContext;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final BrokerAdmissionControl admissionControl;
+  private final OffsetTable offsets;
+  private final ReadChecks checks;
+  private final FilterCompiler filters;
+  private final DeliveryTracker deliveries;
   private final MembershipService.Registry registry;
   private final QueueLocks locks;
   private final PopService popService;
@@ -72,23 +84,35 @@ public final class PullService implements ConsumeServices {
   private final GroupChangeDispatcher changes;
 
   public PullService(
-      ReadContext readContext,
+      Storage storage,
+      BrokerRuntime runtime,
+      BrokerAdmissionControl admissionControl,
+      OffsetTable offsets,
+      ReadChecks checks,
+      FilterCompiler filters,
+      DeliveryTracker deliveries,
       MembershipService.Registry registry,
       PopService popService,
       BrokerSettings settings,
       RewindGuard rewindGuard) {
     this.rewindGuard = rewindGuard;
-    this.readContext = readContext;
+    this.storage = storage;
+    this.runtime = runtime;
+    this.admissionControl = admissionControl;
+    this.offsets = offsets;
+    this.checks = checks;
+    this.filters = filters;
+    this.deliveries = deliveries;
     this.registry = registry;
-    this.locks = new QueueLocks(readContext.time(), settings.timings().lockLease());
+    this.locks = new QueueLocks(runtime.time(), settings.timings().lockLease());
     this.popService = popService;
     this.settings = settings;
-    this.waiters = new PullWaiters(readContext, settings.limits().maxWaitingPulls(), this::resume);
-    this.fences =
-        new OffsetResetFences(registry.consumers(), readContext.offsets(), readContext.time());
+    this.waiters =
+        new PullWaiters(
+            storage, runtime, checks, settings.limits().maxWaitingPulls(), this::resume);
+    this.fences = new OffsetResetFences(registry.consumers(), offsets, runtime.time());
     this.changes =
-        new GroupChangeDispatcher(
-            registry.consumers(), fences, waiters, popService, readContext.deliveries());
+        new GroupChangeDispatcher(registry.consumers(), fences, waiters, popService, deliveries);
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
@@ -116,7 +140,7 @@ public final class PullService implements ConsumeServices {
     OptionalLong offset = reset.isPresent() ? reset : rewindGuard.correction(request);
     offset.ifPresent(to ->
         pull.respondEmpty(
-            PullAnswer.Status.OFFSET_MOVED, to, readContext.log().bounds(request.queue())));
+            PullAnswer.Status.OFFSET_MOVED, to, storage.log().bounds(request.queue())));
     return offset.isPresent();
   }
 
@@ -135,7 +159,7 @@ public final class PullService implements ConsumeServices {
   /** Removes expired queue locks, and forgets whether idle groups used pull or POP. */
   public void expire() {
     locks.expire();
-    readContext.deliveries().expire(registry.consumers()::online);
+    deliveries.expire(registry.consumers()::online);
     registry.consumers().modes().expire();
   }
 
@@ -158,10 +182,10 @@ public final class PullService implements ConsumeServices {
 
   private CompletionStage<PullAnswer> pull(PullRequest request, boolean recordBatches) {
     return BrokerExceptions.translateStage(() -> {
-      readContext.admissionControl().checkOpen();
+      admissionControl.checkOpen();
       // Create the group first, because this also creates its retry topic, which may be the topic
       // being pulled.
-      readContext.checks().ensure(request.consumerGroup());
+      checks.ensure(request.consumerGroup());
       checkQueue(request);
       checkGroup(request);
       MessageFilter filter = filterFor(request);
@@ -169,11 +193,11 @@ public final class PullService implements ConsumeServices {
       commitPiggybackedOffset(request);
       long suspendMs =
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
-      long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
+      long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
       PendingPull pull =
           new PendingPull(request, filter, deadline, recordBatches && !isThrottled(request));
       if (!respondIfOffsetReset(pull)) {
-        readContext.deliveries().pulled(request, request.offset());
+        deliveries.pulled(request, request.offset());
         serve(pull);
       }
       return pull.answer();
@@ -206,7 +230,7 @@ public final class PullService implements ConsumeServices {
 
   @Override
   public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
-    readContext.admissionControl().checkOpen();
+    admissionControl.checkOpen();
     TopicNames.checkGroup(consumerGroup);
     return locks.lock(consumerGroup, clientId, queues);
   }
@@ -227,7 +251,7 @@ public final class PullService implements ConsumeServices {
   }
 
   private void checkQueue(PullRequest request) {
-    TopicConfig topic = readContext.checks().readable(request.queue().topic());
+    TopicConfig topic = checks.readable(request.queue().topic());
     if (request.queue().queue() >= topic.readQueues()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -239,8 +263,8 @@ public final class PullService implements ConsumeServices {
 
   private void checkGroup(PullRequest request) {
     String group = request.consumerGroup();
-    readContext.checks().requireConsumable(group, request.queue().topic());
-    readContext.checks().requireNotStreamInput(group, request.queue().topic());
+    checks.requireConsumable(group, request.queue().topic());
+    checks.requireNotStreamInput(group, request.queue().topic());
     GroupConfig config = registry.table().stored(group);
     if (config == null) {
       return;
@@ -252,12 +276,12 @@ public final class PullService implements ConsumeServices {
           "Consume in clustering mode, or allow broadcasting for the group (mqadmin"
               + " updateSubGroup -d true).");
     }
-    readContext.checks().throttle().admit(config);
+    checks.throttle().admit(config);
   }
 
   private MessageFilter filterFor(PullRequest request) {
     if (request.subscription().isPresent()) {
-      return readContext.filters().of(request.subscription().get());
+      return filters.of(request.subscription().get());
     }
     String topic = request.queue().topic();
     Optional<Subscription> known = registeredSubscription(request);
@@ -277,7 +301,7 @@ public final class PullService implements ConsumeServices {
               .formatted(request.consumerGroup(), topic),
           "Send a heartbeat with the newer subscription, then pull again.");
     }
-    return readContext.filters().of(known.get());
+    return filters.of(known.get());
   }
 
   private void commitPiggybackedOffset(PullRequest request) {
@@ -287,7 +311,7 @@ public final class PullService implements ConsumeServices {
     if (offsetValid
         && offset >= 0
         && rewindGuard.mayCommit(request.consumerGroup(), request.queue(), offset)) {
-      readContext.offsets().commitAsync(request.consumerGroup(), request.queue(), offset);
+      offsets.commitAsync(request.consumerGroup(), request.queue(), offset);
     }
   }
 
@@ -315,8 +339,7 @@ public final class PullService implements ConsumeServices {
   private void refreshFilter(PendingPull pull) {
     PullRequest request = pull.request;
     if (request.subscription().isEmpty()) {
-      registeredSubscription(request)
-          .ifPresent(newest -> pull.filter = readContext.filters().of(newest));
+      registeredSubscription(request).ifPresent(newest -> pull.filter = filters.of(newest));
     }
   }
 
@@ -331,12 +354,12 @@ public final class PullService implements ConsumeServices {
    */
   private void serve(PendingPull pull) {
     try {
-      if (readContext.isPaused(pull.request.consumerGroup())) {
-        parkOrTimeOut(pull, readContext.log().bounds(pull.request.queue()));
+      if (checks.isPaused(pull.request.consumerGroup())) {
+        parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
         return;
       }
       QueueBounds bounds = QueueBounds.EMPTY;
-      long stopNanos = readContext.time().nanos() + MAX_SCAN_NANOS;
+      long stopNanos = runtime.time().nanos() + MAX_SCAN_NANOS;
       for (int reads = 0; reads < MAX_READS && (reads == 0 || isBefore(stopNanos)); reads++) {
         QueueBounds seen = readOnce(pull, stopNanos);
         if (seen == null) {
@@ -360,8 +383,8 @@ public final class PullService implements ConsumeServices {
     MessageBatch batch =
         // A filter needs each message, so only an unfiltered pull gets the batches as stored.
         pull.recordBatches && pull.filter.matchesAll()
-            ? readContext.log().readRecordBatches(pull.request.queue(), offset, limitsOf(pull))
-            : readContext.log().read(pull.request.queue(), offset, limitsOf(pull));
+            ? storage.log().readRecordBatches(pull.request.queue(), offset, limitsOf(pull))
+            : storage.log().read(pull.request.queue(), offset, limitsOf(pull));
     boolean handedOver = false;
     try {
       QueueBounds bounds = batch.bounds();
@@ -384,7 +407,7 @@ public final class PullService implements ConsumeServices {
       }
       handedOver = true;
       count(pull, filterResult);
-      readContext.deliveries().pulled(pull.request, filterResult.nextOffset());
+      deliveries.pulled(pull.request, filterResult.nextOffset());
       pull.respond(
           new PullAnswer(
               PullAnswer.Status.FOUND,
@@ -421,11 +444,11 @@ public final class PullService implements ConsumeServices {
   }
 
   private boolean isBefore(long nanos) {
-    return readContext.time().nanos() - nanos < 0;
+    return runtime.time().nanos() - nanos < 0;
   }
 
   private void parkOrTimeOut(PendingPull pull, QueueBounds bounds) {
-    if (pull.remainingNanos(readContext.time()) <= 0) {
+    if (pull.remainingNanos(runtime.time()) <= 0) {
       pull.timedOut(bounds);
     } else {
       waiters.park(pull);
@@ -458,14 +481,8 @@ public final class PullService implements ConsumeServices {
         records.stream().mapToInt(RecordBatch::messageCount).sum()
             // The first record batch may begin before the requested offset.
             - (int) Math.max(0, pull.nextOffset - records.getFirst().queueOffset());
-    readContext.recordDelivery(
+    checks.recordDelivery(
         pull.request.consumerGroup(), pull.request.queue().topic(), messages, bytes);
-    DeliverySpans.record(
-        readContext.runtime(), pull.request.consumerGroup(), records, pull.nextOffset);
-  }
-
-  /** Runs a pass of {@link ResentMessageMover}. Blocks. */
-  public void moveResentMessages() {
-    new ResentMessageMover(readContext, registry.consumers().modes()).run();
+    DeliverySpans.record(runtime, pull.request.consumerGroup(), records, pull.nextOffset);
   }
 }

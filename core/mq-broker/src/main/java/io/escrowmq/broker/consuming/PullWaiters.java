@@ -1,10 +1,12 @@
 package io.escrowmq.broker.consuming;
 
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,9 @@ import java.util.function.Predicate;
  */
 final class PullWaiters {
 
-  private final ReadContext readContext;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final ReadChecks checks;
   private final int maxWaiting;
   private final Consumer<PendingPull> resume;
   private final Map<QueueId, List<PendingPull>> waiting = new ConcurrentHashMap<>();
@@ -31,8 +35,15 @@ final class PullWaiters {
   /**
    * @param resume continues a pull whose queue has new messages; may block
    */
-  PullWaiters(ReadContext readContext, int maxWaiting, Consumer<PendingPull> resume) {
-    this.readContext = readContext;
+  PullWaiters(
+      Storage storage,
+      BrokerRuntime runtime,
+      ReadChecks checks,
+      int maxWaiting,
+      Consumer<PendingPull> resume) {
+    this.storage = storage;
+    this.runtime = runtime;
+    this.checks = checks;
     this.maxWaiting = maxWaiting;
     this.resume = resume;
   }
@@ -55,13 +66,13 @@ final class PullWaiters {
           list.add(pull);
           return list;
         });
-    pull.scheduleTimeout(readContext.runtime(), () -> unpark(pull, this::respondEmpty));
+    pull.scheduleTimeout(runtime, () -> unpark(pull, this::respondEmpty));
     // Check again, because an append or a close between the last read and the registration above
     // would not have woken this pull.
     if (closed) {
       unpark(pull, this::respondEmpty);
-    } else if (!readContext.isPaused(pull.request.consumerGroup())
-        && readContext.log().bounds(queue).max() > pull.nextOffset) {
+    } else if (!checks.isPaused(pull.request.consumerGroup())
+        && storage.log().bounds(queue).max() > pull.nextOffset) {
       unpark(pull, resume);
     }
   }
@@ -74,7 +85,7 @@ final class PullWaiters {
     for (PendingPull pull : woken) {
       if (pull.claim()) {
         count.decrementAndGet();
-        readContext.runtime().workers().execute(() -> resume.accept(pull));
+        runtime.workers().execute(() -> resume.accept(pull));
       }
     }
   }
@@ -90,7 +101,7 @@ final class PullWaiters {
   void endAfter(long delayMs, QueueId queue, Predicate<PullRequest> matches) {
     for (PendingPull pull : find(queue, matches)) {
       if (take(pull)) {
-        readContext.runtime().blockingAfter(delayMs, () -> respondEmpty(pull));
+        runtime.blockingAfter(delayMs, () -> respondEmpty(pull));
       }
     }
   }
@@ -129,7 +140,7 @@ final class PullWaiters {
 
   private void unpark(PendingPull pull, Consumer<PendingPull> then) {
     if (take(pull)) {
-      readContext.runtime().workers().execute(() -> then.accept(pull));
+      runtime.workers().execute(() -> then.accept(pull));
     }
   }
 
@@ -150,7 +161,7 @@ final class PullWaiters {
 
   private void respondEmpty(PendingPull pull) {
     try {
-      pull.timedOut(readContext.log().bounds(pull.request.queue()));
+      pull.timedOut(storage.log().bounds(pull.request.queue()));
     } catch (RuntimeException e) {
       pull.failed(e);
     }

@@ -3,14 +3,16 @@ package io.escrowmq.broker.consuming;
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -20,17 +22,28 @@ import java.util.function.LongPredicate;
  * topic that the group pulls. A copy and the offset after its original are written together.
  * Blocks; one thread runs the passes.
  */
-final class ResentMessageMover {
-  private final ReadContext readContext;
+public final class ResentMessageMover {
+  private final Storage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
   private final ConsumeModeTracker modes;
 
-  ResentMessageMover(ReadContext readContext, ConsumeModeTracker modes) {
-    this.readContext = readContext;
+  public ResentMessageMover(
+      Storage storage,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      ConsumeModeTracker modes) {
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.offsets = offsets;
     this.modes = modes;
   }
 
-  void run() {
-    readContext.checks().topics().list().stream()
+  public void run() {
+    topics.list().stream()
         .map(TopicConfig::name)
         .filter(TopicNames::isPopRetry)
         .filter(it -> pullsWithRetries(TopicNames.groupOf(it), TopicNames.poppedTopicOf(it)))
@@ -46,7 +59,7 @@ final class ResentMessageMover {
   private void move(String group, QueueId source) {
     QueueId target = new QueueId(TopicNames.retryOf(group), 0);
     // The leases are read once, because the commit of the first page drops all of them.
-    LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(readContext, group, source);
+    LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(storage, time, group, source);
     for (List<Message> page = nextPage(group, source);
         !page.isEmpty();
         page = nextPage(group, source)) {
@@ -56,15 +69,13 @@ final class ResentMessageMover {
           .forEach(
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
-      StoreWrites.atomic(
-          readContext.storage(), batch.add(OffsetTable.putOf(group, source, next)).build());
-      readContext.offsets().commit(group, source, next);
+      StoreWrites.atomic(storage, batch.add(OffsetTable.putOf(group, source, next)).build());
+      offsets.commit(group, source, next);
     }
   }
 
   private List<Message> nextPage(String group, QueueId queue) {
-    long offset = readContext.offsets().find(group, queue).orElse(0);
-    return QueueMessages.page(
-        readContext.log(), queue, offset, readContext.log().bounds(queue).max());
+    long offset = offsets.find(group, queue).orElse(0);
+    return QueueMessages.page(storage.log(), queue, offset, storage.log().bounds(queue).max());
   }
 }

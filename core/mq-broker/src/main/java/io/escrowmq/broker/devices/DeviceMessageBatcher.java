@@ -1,8 +1,10 @@
 package io.escrowmq.broker.devices;
 
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.AdmittedMessage;
-import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Mutation;
@@ -19,15 +21,22 @@ final class DeviceMessageBatcher {
   private static final int MAX_MESSAGES = 32;
   private static final int MAX_MESSAGE_BYTES = 16 << 10;
 
-  private final SendService.Dependencies dependencies;
+  private final BrokerAdmissionControl admissionControl;
+  private final MessageWriter messageWriter;
+  private final BrokerCounters counters;
   private final List<AdmittedMessage.MessageWrite> waiting = new ArrayList<>();
   private final List<Sender> waitingSenders = new ArrayList<>();
 
   /** The result for the waiting messages; null once their write has been submitted. */
   private volatile @Nullable CompletableFuture<Boolean> result;
 
-  DeviceMessageBatcher(SendService.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  DeviceMessageBatcher(
+      BrokerAdmissionControl admissionControl,
+      MessageWriter messageWriter,
+      BrokerCounters counters) {
+    this.admissionControl = admissionControl;
+    this.messageWriter = messageWriter;
+    this.counters = counters;
   }
 
   /**
@@ -97,7 +106,7 @@ final class DeviceMessageBatcher {
       }
       List<AdmittedMessage.MessageWrite> writes = List.copyOf(waiting);
       waiting.clear();
-      written = dependencies.admissionControl().serve(() -> write(writes)).toCompletableFuture();
+      written = admissionControl.serve(() -> write(writes)).toCompletableFuture();
       if (written.isCompletedExceptionally()) {
         recordRefusal(BrokerExceptions.of(written.exceptionNow()));
       }
@@ -132,14 +141,12 @@ final class DeviceMessageBatcher {
       batch.add(write.mutation());
       bytes += write.message().size();
     }
-    return dependencies
-        .messageWriter()
-        .write(
-            batch.build(),
-            bytes,
-            _ -> {
-              writes.forEach(it -> it.onStored(dependencies.counters()));
-              return true;
-            });
+    return messageWriter.write(
+        batch.build(),
+        bytes,
+        _ -> {
+          writes.forEach(it -> it.onStored(counters));
+          return true;
+        });
   }
 }

@@ -1,11 +1,16 @@
 package io.escrowmq.broker.devices;
 
 import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.AdmittedMessage;
+import io.escrowmq.broker.sending.IdempotentMessageWriter;
+import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
-import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.broker.topics.QueueSelector;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DeviceSend;
@@ -31,23 +36,38 @@ import java.util.concurrent.CompletionStage;
  * Publishes messages from devices. Each message is validated and encoded like any other, then
  * stored in one batch with its table rows.
  */
-final class DevicePublisher implements DeviceServices.WriteBuffer {
+public final class DevicePublisher implements DeviceServices.WriteBuffer {
 
-  private final SendService.Dependencies dependencies;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final MessageAdmission admission;
+  private final MessageWriter messageWriter;
+  private final IdempotentMessageWriter keyed;
+  private final BrokerCounters counters;
 
   private final PathRights permissions;
   private final RetainedMessageStore retained;
   private final DeviceMessageBatcher batcher;
 
-  DevicePublisher(
-      SendService.Dependencies dependencies,
+  public DevicePublisher(
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      MessageAdmission admission,
+      MessageWriter messageWriter,
+      IdempotentMessageWriter keyed,
+      BrokerCounters counters,
       PathRights permissions,
-      RetainedMessageStore retained) {
-    this.dependencies = dependencies;
+      DeviceAdmin admin) {
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.admission = admission;
+    this.messageWriter = messageWriter;
+    this.keyed = keyed;
+    this.counters = counters;
 
     this.permissions = permissions;
-    this.retained = retained;
-    this.batcher = new DeviceMessageBatcher(dependencies);
+    this.retained = admin.retainedStore();
+    this.batcher = new DeviceMessageBatcher(admissionControl, messageWriter, counters);
   }
 
   @Override
@@ -60,9 +80,7 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
     // A message is buffered only if its topic exists. If the topic had to be created first, the
     // message could reach the buffer after the caller's flush.
     boolean mayWait =
-        !send.retain()
-            && send.rows().isEmpty()
-            && dependencies.topics().find(send.request().topic()) != null;
+        !send.retain() && send.rows().isEmpty() && topics.find(send.request().topic()) != null;
     return mayWait
         ? BrokerExceptions.translateStage(() -> buffer(sender, caller, send))
         : publishNow(sender, caller, send);
@@ -105,19 +123,17 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
   private CompletionStage<Boolean> buffer(
       DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
     String path = authorize(caller, send.request());
-    return dependencies
-        .admission()
-        .withTopic(
-            withoutTemplate(send.request()),
-            SendOrigin.DEVICE,
-            (request, topic) -> {
-              AdmittedMessage.MessageWrite write = admit(request, path, topic).toWrite();
-              if (DeviceMessageBatcher.accepts(write)) {
-                return batcher.add(sender, write);
-              }
-              batcher.flushFor(sender);
-              return write(write, List.of(), send);
-            });
+    return admission.withTopic(
+        withoutTemplate(send.request()),
+        SendOrigin.DEVICE,
+        (request, topic) -> {
+          AdmittedMessage.MessageWrite write = admit(request, path, topic).toWrite();
+          if (DeviceMessageBatcher.accepts(write)) {
+            return batcher.add(sender, write);
+          }
+          batcher.flushFor(sender);
+          return write(write, List.of(), send);
+        });
   }
 
   CompletionStage<Boolean> publishDirectly(Caller caller, DeviceSend send) {
@@ -133,30 +149,24 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
       return BrokerExceptions.unwrapped(
           retained.loadAsync().thenCompose(_ -> publishDirectly(caller, owned)));
     }
-    return dependencies
-        .admission()
-        .withTopic(
-            withoutTemplate(send.request()),
-            SendOrigin.DEVICE,
-            (request, topic) -> store(admit(request, path, topic), path, userOf(caller), send));
+    return admission.withTopic(
+        withoutTemplate(send.request()),
+        SendOrigin.DEVICE,
+        (request, topic) -> store(admit(request, path, topic), path, userOf(caller), send));
   }
 
   /** See {@link DeviceServices#publishEvent}. */
   CompletionStage<Boolean> publishEvent(SendRequest request) {
-    TopicConfig found = dependencies.topics().find(request.topic());
+    TopicConfig found = topics.find(request.topic());
     CompletionStage<TopicConfig> topic =
-        found == null
-            ? dependencies.topics().ensure(request.topic())
-            : CompletableFuture.completedFuture(found);
+        found == null ? topics.ensure(request.topic()) : CompletableFuture.completedFuture(found);
     DeviceSend send = new DeviceSend(request, false, List.of());
     return BrokerExceptions.unwrapped(
         topic.thenCompose(it -> store(admit(request, "", it), "", "", send)));
   }
 
   private AdmittedMessage admit(SendRequest request, String path, TopicConfig topic) {
-    return dependencies
-        .admission()
-        .admit(request, topic, queueFor(request, path, topic), SendOrigin.DEVICE);
+    return admission.admit(request, topic, queueFor(request, path, topic), SendOrigin.DEVICE);
   }
 
   private static String userOf(Caller caller) {
@@ -168,18 +178,14 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
     SendServices.SendKey own = key.ownedBy(userOf(caller));
     String path = authorize(caller, sent);
     batcher.flush();
-    return dependencies
-        .admission()
-        .withTopic(
-            withoutTemplate(sent),
-            SendOrigin.DEVICE,
-            (request, topic) -> {
-              SendRequest placed =
-                  request.toBuilder().queue(queueFor(request, path, topic).queue()).build();
-              return dependencies
-                  .admissionControl()
-                  .serve(() -> dependencies.keyed().send(placed, own, SendOrigin.DEVICE));
-            });
+    return admission.withTopic(
+        withoutTemplate(sent),
+        SendOrigin.DEVICE,
+        (request, topic) -> {
+          SendRequest placed =
+              request.toBuilder().queue(queueFor(request, path, topic).queue()).build();
+          return admissionControl.serve(() -> keyed.send(placed, own, SendOrigin.DEVICE));
+        });
   }
 
   /**
@@ -193,7 +199,7 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
   /** Checks that the caller may publish to the request's device path, and returns that path. */
   private String authorize(Caller caller, SendRequest request) {
     Optional<String> level = DevicePaths.levelOf(request.topic());
-    if (level.isEmpty() || !dependencies.topics().isApplicationTopic(request.topic())) {
+    if (level.isEmpty() || !topics.isApplicationTopic(request.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the topic " + request.topic() + " belongs to the system; devices may not send to it",
@@ -212,7 +218,7 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
    * the path as its ordering key selects the same queue.
    */
   private QueueId queueFor(SendRequest request, String path, TopicConfig topic) {
-    QueueSelector selector = dependencies.topics().queueSelector();
+    QueueSelector selector = topics.queueSelector();
     return new QueueId(
         topic.name(),
         selector
@@ -243,20 +249,14 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
   private CompletionStage<Boolean> write(
       AdmittedMessage.MessageWrite write, List<Mutation> retainedRows, DeviceSend send) {
     batcher.flush();
-    return dependencies
-        .messageWriter()
-        .write(
-            WriteBatch.builder()
-                .add(write.mutation())
-                .addAll(retainedRows)
-                .addAll(send.rows())
-                .build(),
-            write.message().size(),
-            receipt -> {
-              if (receipt.applied()) {
-                write.onStored(dependencies.counters());
-              }
-              return receipt.applied();
-            });
+    return messageWriter.write(
+        WriteBatch.builder().add(write.mutation()).addAll(retainedRows).addAll(send.rows()).build(),
+        write.message().size(),
+        receipt -> {
+          if (receipt.applied()) {
+            write.onStored(counters);
+          }
+          return receipt.applied();
+        });
   }
 }

@@ -1,9 +1,11 @@
 package io.escrowmq.broker.devices;
 
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePaths;
@@ -11,14 +13,12 @@ import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
-import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.devices.DeviceGroups;
 import io.escrowmq.spi.protocol.devices.DeviceProblems;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.devices.RetainedMessages;
-import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Message;
@@ -47,27 +47,24 @@ public final class DeviceSupport {
   private final DeviceGroups groups;
   private final SpanRecorder spans;
 
-  /**
-   * Creates the services without reading the store.
-   *
-   * @param dependencies the components of the send path
-   */
+  /** Creates the services without reading the store. */
   public DeviceSupport(
-      SendService.Dependencies dependencies,
+      DevicePublisher sending,
       BrokerSettings settings,
-      ReadContext readContext,
-      Authority authority,
+      Storage storage,
+      BrokerRuntime runtime,
+      TopicManager topics,
+      GroupTable groupTable,
+      OffsetTable offsets,
       DeviceAdmin admin,
       RetentionClock retentionClock) {
-    Storage storage = readContext.storage();
     this.admin = admin;
     this.retained = admin.retainedStore();
-    this.queues = new DeviceQueues(storage, dependencies.topics(), settings);
-    this.tables = new DeviceTables(storage, retentionClock, readContext.time());
-    this.spans = readContext.runtime().spans();
-    this.groups = new DeviceGroupOffsets(queues, readContext.offsets(), dependencies.groups());
-    PathRights permissions = new PathRights(authority, settings.cluster());
-    this.sending = new DevicePublisher(dependencies, permissions, retained);
+    this.queues = new DeviceQueues(storage, topics, settings);
+    this.tables = new DeviceTables(storage, retentionClock, runtime.time());
+    this.spans = runtime.spans();
+    this.groups = new DeviceGroupOffsets(queues, offsets, groupTable);
+    this.sending = sending;
   }
 
   /**

@@ -1,7 +1,11 @@
 package io.escrowmq.broker.intake;
 
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.writes.BrokerWrites;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +21,30 @@ public final class IntakeManager implements AutoCloseable {
   /** The total time to wait for all movers to stop. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-  private final IntakeMover.Dependencies dependencies;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final IntakeRowConverter converter;
+  private final BrokerWrites writes;
+  private final BrokerCounters counters;
   private final List<IntakeMover> movers = new CopyOnWriteArrayList<>();
 
-  public IntakeManager(IntakeMover.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  public IntakeManager(
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      IntakeRowConverter converter,
+      BrokerWrites writes,
+      BrokerCounters counters) {
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.converter = converter;
+    this.writes = writes;
+    this.counters = counters;
   }
 
   /** Registers and checks a table. {@link #start} starts moving its rows. */
   public void add(String name, StoreIntake table, IntakeTopicAllowlist topics) {
-    IntakeMover mover = new IntakeMover(name, table, topics, dependencies);
+    IntakeMover mover =
+        new IntakeMover(name, table, topics, time, admissionControl, converter, writes, counters);
     movers.add(mover);
     mover.check();
   }
@@ -62,9 +80,9 @@ public final class IntakeManager implements AutoCloseable {
   @Override
   public void close() {
     movers.forEach(IntakeMover::stop);
-    long endNanos = dependencies.time().nanos() + SHUTDOWN_TIMEOUT.toNanos();
+    long endNanos = time.nanos() + SHUTDOWN_TIMEOUT.toNanos();
     for (IntakeMover mover : movers) {
-      mover.awaitTermination(Duration.ofNanos(Math.max(0, endNanos - dependencies.time().nanos())));
+      mover.awaitTermination(Duration.ofNanos(Math.max(0, endNanos - time.nanos())));
     }
   }
 }

@@ -67,7 +67,11 @@ public final class IntakeMover implements Runnable {
   private final String name;
   private final StoreIntake table;
   private final IntakeTopicAllowlist topics;
-  private final Dependencies dependencies;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final IntakeRowConverter converter;
+  private final BrokerWrites writes;
+  private final BrokerCounters counters;
   private final Metrics metrics = new Metrics();
   private final Map<Long, Postponed> postponed = new HashMap<>();
   private final CountDownLatch stopping = new CountDownLatch(1);
@@ -84,22 +88,25 @@ public final class IntakeMover implements Runnable {
   private long statisticsRefreshedNs;
 
   public IntakeMover(
-      String name, StoreIntake table, IntakeTopicAllowlist topics, Dependencies dependencies) {
+      String name,
+      StoreIntake table,
+      IntakeTopicAllowlist topics,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      IntakeRowConverter converter,
+      BrokerWrites writes,
+      BrokerCounters counters) {
     this.name = name;
     this.table = table;
     this.topics = topics;
-    this.dependencies = dependencies;
-    this.lastActiveNs = dependencies.time().nanos();
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.converter = converter;
+    this.writes = writes;
+    this.counters = counters;
+    this.lastActiveNs = time.nanos();
     this.statisticsRefreshedNs = lastActiveNs - STATISTICS_INTERVAL.toNanos();
   }
-
-  /** The components that a mover uses. */
-  public record Dependencies(
-      BrokerAdmissionControl admissionControl,
-      IntakeRowConverter messages,
-      BrokerWrites writes,
-      BrokerCounters counters,
-      TimeSource time) {}
 
   /**
    * A row that is skipped until the given time, together with all rows that have the same ordering
@@ -206,7 +213,7 @@ public final class IntakeMover implements Runnable {
       if (source.isEmpty()) {
         findSource();
       }
-      dependencies.admissionControl().checkOpen();
+      admissionControl.checkOpen();
       move();
       refreshStatistics();
       onSuccess();
@@ -222,7 +229,7 @@ public final class IntakeMover implements Runnable {
   }
 
   private void move() {
-    long nowNs = dependencies.time().nanos();
+    long nowNs = time.nanos();
     postponed.values().removeIf(row -> nowNs - row.untilNs() >= 0);
     int maxRows = MAX_BATCH_ROWS + Math.min(postponed.size(), MAX_SKIPPED_ROWS);
     List<IntakeRow> rows =
@@ -237,8 +244,7 @@ public final class IntakeMover implements Runnable {
     // A commit for every one or two rows would cost more than the rows themselves, so let rows
     // accumulate unless there is a backlog.
     Duration linger = rows.size() < HIGH_RATE_ROWS ? POLL_INTERVAL : HIGH_RATE_POLL_INTERVAL;
-    long leftNs =
-        rows.size() < BACKLOG_ROWS ? linger.toNanos() - (dependencies.time().nanos() - nowNs) : 0;
+    long leftNs = rows.size() < BACKLOG_ROWS ? linger.toNanos() - (time.nanos() - nowNs) : 0;
     // Called even with a zero timeout, because the call also ends idle mode, in which applications
     // notify the mover of new rows.
     table.await(Duration.ofNanos(Math.max(0, leftNs)), false);
@@ -257,8 +263,8 @@ public final class IntakeMover implements Runnable {
     for (IntakeRow row : rows) {
       try {
         if (isEligible(row)) {
-          dependencies.messages().topicsOf(row).forEach(topics::check);
-          plannedRows.add(dependencies.messages().plan(row, source.orElseThrow()));
+          converter.topicsOf(row).forEach(topics::check);
+          plannedRows.add(converter.plan(row, source.orElseThrow()));
         }
       } catch (BrokerException e) {
         if (e.code() == ErrorCode.INTERNAL) {
@@ -323,14 +329,12 @@ public final class IntakeMover implements Runnable {
     }
     long weight = bytes;
     MovedRows rows = MovedRows.of(plannedRows.stream().map(PlannedRow::row).toList());
-    dependencies.admissionControl().acquire(weight);
+    admissionControl.acquire(weight);
     try {
       var receipt =
           awaited(
-              dependencies
-                  .admissionControl()
-                  .track(() ->
-                      dependencies.writes().write(batch.build(), it -> table.move(it, rows))));
+              admissionControl.track(
+                  () -> writes.write(batch.build(), it -> table.move(it, rows))));
       if (!receipt.applied()) {
         throw new BrokerException(
             ErrorCode.NOT_SERVING,
@@ -338,7 +342,7 @@ public final class IntakeMover implements Runnable {
             "The write will be retried.");
       }
     } finally {
-      dependencies.admissionControl().release(weight);
+      admissionControl.release(weight);
     }
     plannedRows.forEach(this::sent);
   }
@@ -361,7 +365,7 @@ public final class IntakeMover implements Runnable {
 
   private void sent(PlannedRow one) {
     metrics.moved.increment();
-    one.write().onStored(dependencies.counters());
+    one.write().onStored(counters);
   }
 
   private void reject(IntakeRow row, String reason) {
@@ -378,7 +382,7 @@ public final class IntakeMover implements Runnable {
 
   private void postpone(IntakeRow row, Exception cause) {
     metrics.failures.increment();
-    long untilNs = dependencies.time().nanos() + POSTPONE_DELAY.toNanos();
+    long untilNs = time.nanos() + POSTPONE_DELAY.toNanos();
     postponed.put(row.id(), new Postponed(untilNs, row.orderingKey()));
     LOG.warn(
         "intake {}: row {} for topic {} cannot be moved now; retrying in {} s: {}",
@@ -390,7 +394,7 @@ public final class IntakeMover implements Runnable {
   }
 
   private void refreshStatistics() {
-    long nowNs = dependencies.time().nanos();
+    long nowNs = time.nanos();
     if (nowNs - statisticsRefreshedNs >= STATISTICS_INTERVAL.toNanos()) {
       statisticsRefreshedNs = nowNs;
       metrics.figures = table.figures();

@@ -1,19 +1,21 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.messages.RecallHandle;
-import io.escrowmq.broker.messages.SendRequestEncoder;
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.DelayedMessageCanceller;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
-import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,20 +31,29 @@ public final class BrokerMessageAdmin implements MessageDesk {
   private final DeadLetterAdmin deadLetterAdmin;
 
   public BrokerMessageAdmin(
-      ReadContext readContext,
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      FilterCompiler filters,
+      DelayedMessageCanceller canceller,
       MembershipService.Registry registry,
-      SendService.Dependencies sending,
-      SendRequestEncoder encoder,
+      DeadLetterAdmin deadLetterAdmin,
       GroupDirectory directory) {
-    DeadLetterCopier copier =
-        new DeadLetterCopier(readContext.checks().topics(), sending.admission(), encoder);
-    this.deadLetterAdmin =
-        new DeadLetterAdmin(
-            readContext, registry, sending.messageWriter(), sending.audit(), copier);
-    this.canceller = sending.canceller();
-    this.tracer = new MessageTracer(readContext, directory, registry.consumers(), deadLetterAdmin);
-    this.escrow = readContext.storage().escrow();
-    this.delayed = new DelayedMessageLister(escrow, readContext.time());
+    this.deadLetterAdmin = deadLetterAdmin;
+    this.canceller = canceller;
+    this.tracer =
+        new MessageTracer(
+            storage,
+            time,
+            topics,
+            offsets,
+            filters,
+            directory,
+            registry.consumers(),
+            deadLetterAdmin);
+    this.escrow = storage.escrow();
+    this.delayed = new DelayedMessageLister(escrow, time);
   }
 
   @Override

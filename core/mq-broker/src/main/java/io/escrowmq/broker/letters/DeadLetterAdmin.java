@@ -1,11 +1,16 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.members.MembershipService;
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.letters.DeadLetterChange;
@@ -14,14 +19,21 @@ import io.escrowmq.spi.protocol.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Serves operators' requests about dead letters. Blocks. Thread-safe. */
-final class DeadLetterAdmin implements DeadLetterDesk {
+public final class DeadLetterAdmin implements DeadLetterDesk {
 
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final OffsetTable offsetTable;
+  private final ReadChecks checks;
+  private final BrokerCounters counters;
   private final MembershipService.Registry registry;
   private final MessageWriter messageWriter;
   private final StoredAuditLog audit;
@@ -30,13 +42,25 @@ final class DeadLetterAdmin implements DeadLetterDesk {
   /** Held during a change, so that the second of two equal requests finds nothing to do. */
   private final Object changeLock = new Object();
 
-  DeadLetterAdmin(
-      ReadContext readContext,
+  public DeadLetterAdmin(
+      BlockStorage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      OffsetTable offsetTable,
+      ReadChecks checks,
+      BrokerCounters counters,
       MembershipService.Registry registry,
       MessageWriter messageWriter,
       StoredAuditLog audit,
       DeadLetterCopier copier) {
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.offsetTable = offsetTable;
+    this.checks = checks;
+    this.counters = counters;
     this.registry = registry;
     this.messageWriter = messageWriter;
     this.audit = audit;
@@ -47,7 +71,7 @@ final class DeadLetterAdmin implements DeadLetterDesk {
   public Map<Long, Resend> resends(QueueId deadLetterQueue, List<Long> offsets) {
     return BrokerExceptions.translate(() -> {
       Map<Long, Resend> resends = new HashMap<>();
-      ResendRows.find(readContext.storage().tables(), ResendRows.TABLE, deadLetterQueue, offsets)
+      ResendRows.find(storage.tables(), ResendRows.TABLE, deadLetterQueue, offsets)
           .forEach((offset, row) -> resends.put(offset, ResendRows.decode(row)));
       return resends;
     });
@@ -56,14 +80,13 @@ final class DeadLetterAdmin implements DeadLetterDesk {
   @Override
   public Open open(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     return BrokerExceptions.translate(() ->
-        new UnresolvedDeadLetters(readContext.storage(), readContext.offsets())
-            .in(deadLetterQueue, fromOffset, endOffset));
+        new UnresolvedDeadLetters(storage, offsetTable).in(deadLetterQueue, fromOffset, endOffset));
   }
 
   @Override
   public List<Long> removed(QueueId deadLetterQueue) {
-    return BrokerExceptions.translate(() ->
-        RemovedDeadLetters.stillStored(readContext.storage(), deadLetterQueue).boxed().toList());
+    return BrokerExceptions.translate(
+        () -> RemovedDeadLetters.stillStored(storage, deadLetterQueue).boxed().toList());
   }
 
   @Override
@@ -82,7 +105,7 @@ final class DeadLetterAdmin implements DeadLetterDesk {
   @Override
   public Effect change(DeadLetterChange change) {
     Order order = change.order();
-    readContext.admissionControl().checkOpen();
+    admissionControl.checkOpen();
     if (order.letters().size() > MAX_LETTERS) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -91,9 +114,11 @@ final class DeadLetterAdmin implements DeadLetterDesk {
     }
     requireGroup(order.consumerGroup());
     RetryQueueSelector retryQueues =
-        new RetryQueueSelector(readContext, registry.consumers(), order.consumerGroup());
+        new RetryQueueSelector(
+            storage, topics, offsetTable, checks, registry.consumers(), order.consumerGroup());
     DeadLetterChangeWriter writer =
-        new DeadLetterChangeWriter(change, readContext, messageWriter, audit, copier, retryQueues);
+        new DeadLetterChangeWriter(
+            change, storage, time, topics, counters, messageWriter, audit, copier, retryQueues);
     synchronized (changeLock) {
       return BrokerExceptions.translate(writer::run);
     }
@@ -101,11 +126,10 @@ final class DeadLetterAdmin implements DeadLetterDesk {
 
   @Override
   public void consumed(String consumerGroup, Letter deadLetter, String operator) {
-    readContext.admissionControl().checkOpen();
+    admissionControl.checkOpen();
     requireGroup(consumerGroup);
     QueueId queue = new QueueId(TopicNames.deadLetterOf(consumerGroup), deadLetter.queue());
-    Resend resend =
-        new Resend(readContext.time().nowMs(), Target.GROUP, operator, "consumed directly");
+    Resend resend = new Resend(time.nowMs(), Target.GROUP, operator, "consumed directly");
     Mutation row = ResendRows.put(ResendRows.key(queue, deadLetter.offset()), resend);
     BrokerExceptions.run(() ->
         audit.writeWithRecord(

@@ -1,11 +1,13 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.offsets.TopicResendRows;
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -22,8 +24,8 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -50,7 +52,10 @@ final class DeadLetterChangeWriter {
 
   private final DeadLetterChange change;
   private final Order order;
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final BrokerCounters counters;
   private final MessageWriter messageWriter;
   private final StoredAuditLog audit;
   private final DeadLetterCopier copier;
@@ -58,14 +63,20 @@ final class DeadLetterChangeWriter {
 
   DeadLetterChangeWriter(
       DeadLetterChange change,
-      ReadContext readContext,
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topics,
+      BrokerCounters counters,
       MessageWriter messageWriter,
       StoredAuditLog audit,
       DeadLetterCopier copier,
       RetryQueueSelector retryQueues) {
     this.change = change;
     this.order = change.order();
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.counters = counters;
     this.messageWriter = messageWriter;
     this.audit = audit;
     this.copier = copier;
@@ -87,7 +98,6 @@ final class DeadLetterChangeWriter {
   }
 
   private Effect run(QueueId queue, NavigableSet<Long> remaining) {
-    Storage storage = readContext.storage();
     int gone = remaining.size();
     remaining.removeAll(
         ResendRows.find(storage.tables(), RemovedDeadLetters.TABLE, queue, List.copyOf(remaining))
@@ -116,7 +126,7 @@ final class DeadLetterChangeWriter {
       while (remaining.contains(end) && taken.size() + end - from < BATCH_LETTERS) {
         end++;
       }
-      for (Message deadLetter : QueueMessages.page(readContext.log(), queue, from, end)) {
+      for (Message deadLetter : QueueMessages.page(storage.log(), queue, from, end)) {
         remaining.headSet(deadLetter.queueOffset(), true).clear();
         taken.add(deadLetter);
         bytes += deadLetter.size();
@@ -131,8 +141,7 @@ final class DeadLetterChangeWriter {
         deadLetters.stream().filter(it -> again || !resends.containsKey(it.queueOffset())).toList();
     List<Message> chosen =
         change.operation() instanceof ResendToGroup(boolean superseded) && !superseded
-            ? new SupersededDeadLetters(readContext.storage(), readContext.checks().topics())
-                .excludeFrom(open)
+            ? new SupersededDeadLetters(storage, topics).excludeFrom(open)
             : open;
     WriteBatch.Builder batch = WriteBatch.builder();
     Set<Mutation> rows = new LinkedHashSet<>();
@@ -166,7 +175,7 @@ final class DeadLetterChangeWriter {
   }
 
   private List<Mutation> rowsOf(Message deadLetter, Bytes key) {
-    long nowMs = readContext.time().nowMs();
+    long nowMs = time.nowMs();
     return switch (change.operation()) {
       case ResendToGroup _ ->
           List.of(
@@ -180,10 +189,9 @@ final class DeadLetterChangeWriter {
 
   private Optional<Mutation> historyRow(Message deadLetter) {
     return switch (change.operation()) {
-      case ResendToGroup _ -> RemovalHistory.delete(readContext.checks().topics(), deadLetter);
-      case Move(String topic) ->
-          RemovalHistory.put(readContext.checks().topics(), deadLetter, topic);
-      case Purge _ -> RemovalHistory.put(readContext.checks().topics(), deadLetter, "");
+      case ResendToGroup _ -> RemovalHistory.delete(topics, deadLetter);
+      case Move(String topic) -> RemovalHistory.put(topics, deadLetter, topic);
+      case Purge _ -> RemovalHistory.put(topics, deadLetter, "");
     };
   }
 
@@ -214,7 +222,7 @@ final class DeadLetterChangeWriter {
       for (Mutation mutation : batch.mutations()) {
         if (mutation instanceof Mutation.Append(QueueId queue, Message copy)
             && queue.topic().equals(topic)) {
-          readContext.counters().sent(topic, 1, copy.size());
+          counters.sent(topic, 1, copy.size());
         }
       }
     }

@@ -26,7 +26,7 @@ import java.util.List;
 /**
  * Builds the messages of resent and moved dead letters, without their failure history. Thread-safe.
  */
-final class DeadLetterCopier {
+public final class DeadLetterCopier {
 
   /** The properties that describe the dead-lettering and the preceding attempts. */
   private static final List<String> DEAD_LETTER_PROPERTIES =
@@ -55,7 +55,8 @@ final class DeadLetterCopier {
   private final MessageAdmission admission;
   private final SendRequestEncoder encoder;
 
-  DeadLetterCopier(TopicManager topics, MessageAdmission admission, SendRequestEncoder encoder) {
+  public DeadLetterCopier(
+      TopicManager topics, MessageAdmission admission, SendRequestEncoder encoder) {
     this.topics = topics;
     this.admission = admission;
     this.encoder = encoder;

@@ -25,11 +25,19 @@ import java.util.concurrent.TimeUnit;
  * Lists delayed messages in order of delivery time. A scan stops after {@code MAX_SCAN_NANOS}, and
  * returns a cursor from which the next request continues. Blocks.
  */
-record DelayedMessageLister(Escrow escrow, TimeSource time) {
+final class DelayedMessageLister {
 
   private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
   private static final int PAGE_SIZE = 1_000;
   private static final QueueId ANY_QUEUE = new QueueId("any", 0);
+
+  private final Escrow escrow;
+  private final TimeSource time;
+
+  DelayedMessageLister(Escrow escrow, TimeSource time) {
+    this.escrow = escrow;
+    this.time = time;
+  }
 
   DelayedPage page(Optional<String> topic, Optional<String> cursor, int limit) {
     Optional<HoldEntry> after = cursor.map(DelayedMessageLister::parse);

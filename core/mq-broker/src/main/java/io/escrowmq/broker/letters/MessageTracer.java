@@ -1,13 +1,16 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupDirectory.Consumer;
@@ -26,6 +29,7 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -52,17 +56,29 @@ final class MessageTracer {
           .thenComparing(copy -> TopicNames.isDeadLetter(copy.topic()))
           .thenComparingLong(Message::queueOffset);
 
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final FilterCompiler filters;
   private final GroupDirectory directory;
   private final ConsumerGroups members;
   private final DeadLetterDesk deadLetterAdmin;
 
   MessageTracer(
-      ReadContext readContext,
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      FilterCompiler filters,
       GroupDirectory directory,
       ConsumerGroups members,
       DeadLetterDesk deadLetterAdmin) {
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.filters = filters;
     this.directory = directory;
     this.members = members;
     this.deadLetterAdmin = deadLetterAdmin;
@@ -102,13 +118,12 @@ final class MessageTracer {
   }
 
   private Course trace(String group, Message message) {
-    FailedCopySearch search =
-        new FailedCopySearch(readContext.storage(), readContext.checks().topics(), message);
+    FailedCopySearch search = new FailedCopySearch(storage, topics, message);
     Course course = trace(group, message, search);
     if (course.state() != State.CONSUMED) {
       return course;
     }
-    return RemovalHistory.find(readContext.storage().tables(), group, message)
+    return RemovalHistory.find(storage.tables(), group, message)
         .map(dead ->
             new Course(
                 group,
@@ -153,7 +168,7 @@ final class MessageTracer {
     }
     boolean pending =
         isUnconsumed(group, last)
-            && PopDeliveryStatus.of(readContext, group, last.queueId(), last.queueOffset())
+            && PopDeliveryStatus.of(storage, time, group, last.queueId(), last.queueOffset())
                 .map(PopDeliveryStatus::inFlight)
                 .orElse(true);
     if (pending) {
@@ -167,7 +182,7 @@ final class MessageTracer {
   }
 
   private boolean isUnconsumed(String group, Message message) {
-    return readContext.offsets().find(group, message.queueId()).orElse(0) <= message.queueOffset();
+    return offsets.find(group, message.queueId()).orElse(0) <= message.queueOffset();
   }
 
   private Course traceWithoutRetries(String group, Message message) {
@@ -177,7 +192,7 @@ final class MessageTracer {
     if (!isUnconsumed(group, message)) {
       return new Course(group, State.CONSUMED, 0, List.of());
     }
-    return PopDeliveryStatus.of(readContext, group, message.queueId(), message.queueOffset())
+    return PopDeliveryStatus.of(storage, time, group, message.queueId(), message.queueOffset())
         .map(popped -> new Course(group, state(popped), popped.failures(), List.of()))
         .orElse(new Course(group, State.WAITING, 0, List.of()));
   }
@@ -199,7 +214,7 @@ final class MessageTracer {
 
   private boolean matches(Subscription subscription, Message message) {
     try {
-      return readContext.filters().of(subscription).matches(message);
+      return filters.of(subscription).matches(message);
     } catch (BrokerException _) {
       // Pulls with an invalid filter are rejected, so the message has not been filtered out.
       return true;
@@ -212,10 +227,9 @@ final class MessageTracer {
    */
   private Optional<HeldMessage> pendingRetry(String group, Message last, FailedCopySearch search) {
     String retry = TopicNames.retryOf(group);
-    Escrow escrow = readContext.storage().escrow();
-    if (last.queueOffset()
-            < readContext.storage().blocksOf(last.queueId()).map(BlockQueue::endOffset).orElse(0L)
-        || last.queueOffset() < readContext.storage().archivedBelow(last.queueId())) {
+    Escrow escrow = storage.escrow();
+    if (last.queueOffset() < storage.blocksOf(last.queueId()).map(BlockQueue::endOffset).orElse(0L)
+        || last.queueOffset() < storage.archivedBelow(last.queueId())) {
       // A send-back by position can fail here, and the retry that the client then sends has any id.
       return DelayedMessageLookups.dueBetween(escrow, retry, 0, Long.MAX_VALUE)
           .filter(it -> search.isCopy(it.message()))
@@ -227,7 +241,7 @@ final class MessageTracer {
   }
 
   private Optional<HeldMessage> heldCopy(Message last, IntFunction<HoldId> idOfCopy) {
-    Escrow escrow = readContext.storage().escrow();
+    Escrow escrow = storage.escrow();
     for (int copy = 0; copy < DelayedMessageWriter.RECALLABLE_COPIES; copy++) {
       HoldId id = idOfCopy.apply(copy);
       Optional<HeldMessage> held = escrow.get(id);

@@ -1,16 +1,19 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,14 +28,26 @@ import java.util.Set;
  */
 final class RetryQueueSelector {
 
-  private final ReadContext readContext;
+  private final Storage storage;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final ReadChecks checks;
   private final ConsumerGroups consumers;
   private final String group;
   private final QueueId pulledRetries;
   private final Map<String, QueueId> byOrigin = new HashMap<>();
 
-  RetryQueueSelector(ReadContext readContext, ConsumerGroups consumers, String group) {
-    this.readContext = readContext;
+  RetryQueueSelector(
+      Storage storage,
+      TopicManager topics,
+      OffsetTable offsets,
+      ReadChecks checks,
+      ConsumerGroups consumers,
+      String group) {
+    this.storage = storage;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.checks = checks;
     this.consumers = consumers;
     this.group = group;
     // One queue keeps the resent messages in the order in which they failed.
@@ -52,10 +67,9 @@ final class RetryQueueSelector {
   /** Creates the selected queues, and the group's offsets from which its lag is counted. */
   void createQueues() {
     for (QueueId queue : byOrigin.values()) {
-      TopicConfig _ =
-          BrokerExceptions.await(readContext.checks().topics().ensureGroupTopic(queue.topic()));
+      TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(queue.topic()));
       if (offset(queue) < 0) {
-        readContext.offsets().commit(group, queue, readContext.log().bounds(queue).min());
+        offsets.commit(group, queue, storage.log().bounds(queue).min());
       }
     }
   }
@@ -68,13 +82,13 @@ final class RetryQueueSelector {
       return false;
     }
     // The group may have popped only queues that have been removed since.
-    Set<QueueId> queues = new HashSet<>(readContext.checks().topics().readQueues(topic));
-    readContext.offsets().all(group).keySet().stream()
+    Set<QueueId> queues = new HashSet<>(topics.readQueues(topic));
+    offsets.all(group).keySet().stream()
         .filter(it -> it.topic().equals(topic))
         .forEach(queues::add);
     boolean hasCursor = false;
     for (QueueId queue : queues) {
-      OptionalLong cursor = PopDeliveryStatus.cursor(readContext, group, queue);
+      OptionalLong cursor = PopDeliveryStatus.cursor(storage, group, queue);
       if (cursor.isPresent() && offset(queue) > cursor.getAsLong() && offset(pulledRetries) >= 0) {
         return false; // The group has pulled since its last pop.
       }
@@ -115,13 +129,13 @@ final class RetryQueueSelector {
   }
 
   private boolean subscribesToRetries() {
-    return readContext.checks().readsAsStream().test(group, pulledRetries.topic())
+    return checks.readsAsStream().test(group, pulledRetries.topic())
         || consumers.all(group).stream()
             .flatMap(member -> member.membership().subscriptions().stream())
             .anyMatch(subscription -> subscription.topic().equals(pulledRetries.topic()));
   }
 
   private long offset(QueueId queue) {
-    return readContext.offsets().find(group, queue).orElse(-1);
+    return offsets.find(group, queue).orElse(-1);
   }
 }

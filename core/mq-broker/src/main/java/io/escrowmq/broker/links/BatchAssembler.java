@@ -5,12 +5,19 @@ import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.broker.links.protocol.MessageFingerprint;
 import io.escrowmq.broker.messages.StoredProperties;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +38,13 @@ final class BatchAssembler {
    */
   private static final int RETAINED_MUTATIONS = 3;
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final ReadChecks checks;
+  private final QuotaLimiter quotas;
+  private final RetentionClock retentionClock;
+  private final LinkTables tables;
   private final LinkPeer peer;
   private final String brokerProperties;
   private final Map<QueueId, QueueBounds> expiredTombstones = new HashMap<>();
@@ -43,13 +56,27 @@ final class BatchAssembler {
   /** A queue with offsets to copy. */
   record Backlog(QueueId queue, long from, QueueBounds bounds, MessageFilter filter) {}
 
-  BatchAssembler(LinkDependencies dependencies, LinkPeer peer, int maxBytes) {
-    this.dependencies = dependencies;
+  BatchAssembler(
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      TopicManager topics,
+      ReadChecks checks,
+      QuotaLimiter quotas,
+      RetentionClock retentionClock,
+      LinkTables tables,
+      LinkPeer peer,
+      int maxBytes) {
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.checks = checks;
+    this.quotas = quotas;
+    this.retentionClock = retentionClock;
+    this.tables = tables;
     this.peer = peer;
     this.freeBytes = maxBytes;
-    this.brokerProperties =
-        new StoredProperties(dependencies.settings().cluster(), dependencies.settings().region())
-            .common();
+    this.brokerProperties = new StoredProperties(settings.cluster(), settings.region()).common();
   }
 
   LinkBatch assemble(List<Backlog> backlogs, int sequence) {
@@ -79,7 +106,7 @@ final class BatchAssembler {
 
   private LinkBatch.QueuePart read(Backlog backlog, ReadLimits share) {
     long start = Math.max(backlog.from(), backlog.bounds().min());
-    try (MessageBatch batch = dependencies.log().readRecordBatches(backlog.queue(), start, share)) {
+    try (MessageBatch batch = storage.log().readRecordBatches(backlog.queue(), start, share)) {
       List<Message> records = new ArrayList<>();
       Message last = null;
       for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {
@@ -102,7 +129,7 @@ final class BatchAssembler {
           records,
           "");
     } catch (StorageException e) {
-      UnreadableQueues.requireOnlyQueueFailed(dependencies, backlog.queue(), start, e);
+      UnreadableQueues.requireOnlyQueueFailed(storage, backlog.queue(), start, e);
       return new LinkBatch.QueuePart(
           backlog.queue(),
           backlog.from(),
@@ -123,7 +150,9 @@ final class BatchAssembler {
       QueueBounds expired =
           expiredTombstones.computeIfAbsent(
               backlog.queue(),
-              queue -> new CompactionGaps(dependencies, peer.site()).expiredRange(queue));
+              queue ->
+                  new CompactionGaps(storage, topics, retentionClock, tables, peer.site())
+                      .expiredRange(queue));
       long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
       if (offsets > 0) {
         compacted.merge(backlog.queue(), offsets, Long::sum);
@@ -186,7 +215,7 @@ final class BatchAssembler {
             ? properties.substring(0, properties.length() - brokerProperties.length())
             : properties;
     if (LinkProperties.hasExpiry(text)) {
-      text = LinkProperties.withWaitingTime(text, dependencies.nowMs() - message.storeTimeMs());
+      text = LinkProperties.withWaitingTime(text, time.nowMs() - message.storeTimeMs());
     }
     return message.toBuilder().propertiesText(text).build();
   }
@@ -197,15 +226,11 @@ final class BatchAssembler {
     for (Message record : records) {
       int entries = RecordBatch.messageCount(record);
       for (int i = 0; i < entries; i++) {
-        dependencies
-            .quotas()
-            .delivered(peer.permissions().user(), topic, record.bodyLength() / entries);
+        quotas.delivered(peer.permissions().user(), topic, record.bodyLength() / entries);
       }
       messages += entries;
       bytes += record.size();
     }
-    dependencies
-        .reading()
-        .recordDelivery(OutboundTopics.groupOf(peer.site()), topic, messages, bytes);
+    checks.recordDelivery(OutboundTopics.groupOf(peer.site()), topic, messages, bytes);
   }
 }

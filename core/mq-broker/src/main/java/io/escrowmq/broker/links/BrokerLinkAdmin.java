@@ -2,6 +2,8 @@ package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -23,19 +25,28 @@ import java.util.stream.Stream;
  */
 final class BrokerLinkAdmin implements LinkAdmin {
 
-  private final LinkDependencies dependencies;
+  private final BrokerSettings settings;
+  private final TopicManager topics;
+  private final LinkTables tables;
+  private final LinkTopicChecks topicChecks;
   private final SiteRegistry sites;
   private final LinkInspector inspector;
   private final LinkSource source;
   private final String ownSite;
 
   BrokerLinkAdmin(
-      LinkDependencies dependencies,
+      BrokerSettings settings,
+      TopicManager topics,
+      LinkTables tables,
+      LinkTopicChecks topicChecks,
       SiteRegistry sites,
       LinkInspector inspector,
       LinkSource source,
       String ownSite) {
-    this.dependencies = dependencies;
+    this.settings = settings;
+    this.topics = topics;
+    this.tables = tables;
+    this.topicChecks = topicChecks;
     this.sites = sites;
     this.inspector = inspector;
     this.source = source;
@@ -132,8 +143,7 @@ final class BrokerLinkAdmin implements LinkAdmin {
 
   private Stream<QueueStatus> stoppedQueues(SiteReport report) {
     return report.queues().stream()
-        .filter(it ->
-            !it.stopReason().isEmpty() && it.sourceBroker().equals(dependencies.settings().name()));
+        .filter(it -> !it.stopReason().isEmpty() && it.sourceBroker().equals(settings.name()));
   }
 
   /**
@@ -159,7 +169,7 @@ final class BrokerLinkAdmin implements LinkAdmin {
               + " decide about the queues that are stopped there",
           "Run the command at that site.");
     }
-    dependencies.write(List.of(dependencies.audit(action, site.name(), details)));
+    tables.write(List.of(tables.audit(action, site.name(), details)));
     reports.forEach(it -> site.sendLater(it.broker(), command));
     return true;
   }
@@ -195,23 +205,40 @@ final class BrokerLinkAdmin implements LinkAdmin {
         .noneMatch(it -> it.awaitCopied(name))) {
       return false;
     }
-    TopicConfig topic = dependencies.topics().require(name);
-    dependencies
-        .topics()
-        .createOrUpdate(
-            new TopicConfig(
-                name,
-                topic.readQueues(),
-                topic.writeQueues(),
-                topic.permission() | TopicConfig.WRITE,
-                topic.systemFlag(),
-                topic.ordered(),
-                topic.attributes()));
+    TopicConfig topic = topics.require(name);
+    topics.createOrUpdate(
+        new TopicConfig(
+            name,
+            topic.readQueues(),
+            topic.writeQueues(),
+            topic.permission() | TopicConfig.WRITE,
+            topic.systemFlag(),
+            topic.ordered(),
+            topic.attributes()));
     return true;
   }
 
   @Override
   public boolean replay(String site, String topic) {
-    return BrokerExceptions.translate(() -> source.replay(site, topic));
+    return BrokerExceptions.translate(() -> requestReplay(site, topic));
+  }
+
+  /**
+   * Copies a compacted topic to a site again. Returns false if the site does not read the topic.
+   */
+  private boolean requestReplay(String site, String topic) {
+    if (!source.outbound().isActive(site, topic)) {
+      return false;
+    }
+    if (!topicChecks.isCompacted(topic)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "topic " + topic + " is not compacted, so a replay would deliver its messages twice",
+          "Replay only compacted topics.");
+    }
+    tables.write(List.of(tables.audit("link.replay", site, Map.of("topic", topic))));
+    topics.allQueues(topic).forEach(queue -> source.replays().add(site, queue));
+    source.waiters().wake(topic);
+    return true;
   }
 }

@@ -1,8 +1,11 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.compaction.CompactionOffsets;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.Storage;
 import java.util.List;
 
 /**
@@ -14,11 +17,22 @@ final class CompactionGaps {
 
   private static final String TABLE = "link-clean-offsets";
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TopicManager topics;
+  private final RetentionClock retentionClock;
+  private final LinkTables tables;
   private final String site;
 
-  CompactionGaps(LinkDependencies dependencies, String site) {
-    this.dependencies = dependencies;
+  CompactionGaps(
+      Storage storage,
+      TopicManager topics,
+      RetentionClock retentionClock,
+      LinkTables tables,
+      String site) {
+    this.storage = storage;
+    this.topics = topics;
+    this.retentionClock = retentionClock;
+    this.tables = tables;
     this.site = site;
   }
 
@@ -26,8 +40,7 @@ final class CompactionGaps {
   void onLinked(QueueId queue) {
     long cleanOffset = offsetsOf(queue).cleanOffset();
     if (cleanOffset != cleanOffsetWhenLinked(queue)) {
-      dependencies.write(
-          List.of(LinkDependencies.put(TABLE, keyOf(queue), out -> out.number(cleanOffset))));
+      tables.write(List.of(LinkTables.put(TABLE, keyOf(queue), out -> out.number(cleanOffset))));
     }
   }
 
@@ -38,24 +51,18 @@ final class CompactionGaps {
   }
 
   void delete() {
-    dependencies.write(dependencies.deletions(TABLE, site + "@"));
+    tables.write(tables.deletions(TABLE, site + "@"));
   }
 
   private long cleanOffsetWhenLinked(QueueId queue) {
-    return dependencies
-        .row(TABLE, keyOf(queue))
-        .map(row -> LinkDependencies.valueOf(row).number())
-        .orElse(0L);
+    return tables.row(TABLE, keyOf(queue)).map(row -> LinkTables.valueOf(row).number()).orElse(0L);
   }
 
   private CompactionOffsets offsetsOf(QueueId queue) {
-    return dependencies
-        .topics()
+    return topics
         .cleanupPolicyOf(queue.topic())
         .compaction()
-        .map(policy ->
-            CompactionOffsets.of(
-                dependencies.storage().tables(), dependencies.retentionClock(), queue, policy))
+        .map(policy -> CompactionOffsets.of(storage.tables(), retentionClock, queue, policy))
         .orElse(CompactionOffsets.NONE);
   }
 

@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.engine.TieredIndex;
 import java.util.Optional;
@@ -26,10 +27,10 @@ final class ForkVerifier {
   private static final int MAX_SCANNED_OFFSETS = 100_000;
   private static final int MAX_COPIES = 4;
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
 
-  ForkVerifier(LinkDependencies dependencies) {
-    this.dependencies = dependencies;
+  ForkVerifier(Storage storage) {
+    this.storage = storage;
   }
 
   /**
@@ -38,7 +39,7 @@ final class ForkVerifier {
    */
   Optional<ForkMessage> lastUnacknowledged(
       SourceDescription.SourceQueue queue, Predicate<Message> isCopied) {
-    long first = Math.max(queue.startOffset(), dependencies.log().bounds(queue.id()).min());
+    long first = Math.max(queue.startOffset(), storage.log().bounds(queue.id()).min());
     for (long end = queue.forkOffset(); end > first; end -= PAGE_MESSAGES) {
       if (queue.forkOffset() - end > MAX_SCANNED_OFFSETS) {
         return Optional.of(ForkMessage.UNKNOWN);
@@ -56,7 +57,7 @@ final class ForkVerifier {
       QueueId queue, long from, long end, Predicate<Message> isCopied) {
     ForkMessage last = null;
     for (long next = from; next < end; ) {
-      try (MessageBatch page = dependencies.log().read(queue, next, PAGE)) {
+      try (MessageBatch page = storage.log().read(queue, next, PAGE)) {
         next = end;
         for (Message message : page.messages()) {
           next = message.queueOffset() + 1;
@@ -82,7 +83,7 @@ final class ForkVerifier {
               LinkPosition.State.DIVERGED,
               "the source has gone back to an earlier state, and has a message before the position that the receiver lacks, for example because a snapshot of its memory was resumed");
     } catch (StorageException e) {
-      UnreadableQueues.requireOnlyQueueFailed(dependencies, old.target().queue(), 0, e);
+      UnreadableQueues.requireOnlyQueueFailed(storage, old.target().queue(), 0, e);
       return old.withState(
           LinkPosition.State.DIVERGED,
           "the source has gone back to an earlier state, and the receiver cannot verify the position: "
@@ -93,7 +94,7 @@ final class ForkVerifier {
   private boolean isStored(String topic, ForkMessage expected) {
 
     return !expected.uniqueKey().isEmpty()
-        && TieredIndex.of(dependencies.storage())
+        && TieredIndex.of(storage)
             .findNewest(MessageLookups.query(topic, expected.uniqueKey(), 0, MAX_COPIES))
             .stream()
             .map(ForkMessage::of)

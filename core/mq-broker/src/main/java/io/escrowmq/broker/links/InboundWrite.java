@@ -1,14 +1,18 @@
 package io.escrowmq.broker.links;
 
+import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.MessageFingerprint;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.QuotaLimiter;
@@ -22,7 +26,9 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.batch.EntryCursor;
 import io.escrowmq.spi.storage.batch.RecordBatch;
@@ -62,7 +68,15 @@ final class InboundWrite implements AutoCloseable {
           MessageProperties.TRACE_ON,
           PropertyNames.LINK_VIA);
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final DeviceSupport devices;
+  private final QuotaLimiter quotas;
+  private final TargetQueueRules queueRules;
+  private final LinkTopicChecks topicChecks;
+  private final BrokerCounters counters;
   private final MessageAdmission admission;
   private final LinkPeer peer;
   private final List<Mutation> mutations = new ArrayList<>();
@@ -79,9 +93,28 @@ final class InboundWrite implements AutoCloseable {
 
   private @Nullable Message lastAdded;
 
-  InboundWrite(LinkDependencies dependencies, LinkPeer peer) {
-    this.dependencies = dependencies;
-    this.admission = dependencies.sending().admission();
+  InboundWrite(
+      Storage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      MessageAdmission admission,
+      DeviceSupport devices,
+      QuotaLimiter quotas,
+      TargetQueueRules queueRules,
+      LinkTopicChecks topicChecks,
+      BrokerCounters counters,
+      LinkPeer peer) {
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.devices = devices;
+    this.quotas = quotas;
+    this.queueRules = queueRules;
+    this.topicChecks = topicChecks;
+    this.counters = counters;
+    this.admission = admission;
     this.peer = peer;
   }
 
@@ -91,7 +124,7 @@ final class InboundWrite implements AutoCloseable {
 
   /** Adds as many of the part's messages as possible, and returns the position after them. */
   LinkPosition add(LinkPosition before, LinkBatch.QueuePart part) {
-    LinkPosition position = before.afterGap(part.missed(), dependencies.nowMs());
+    LinkPosition position = before.afterGap(part.missed(), time.nowMs());
     lastAdded = null;
     try {
       for (Message record : part.records()) {
@@ -141,8 +174,8 @@ final class InboundWrite implements AutoCloseable {
         || quotaWaitMs >= MAX_QUOTA_WAIT_MS) {
       return false;
     }
-    dependencies.requireApplicationTopic(target.queue().topic());
-    TopicConfig topic = dependencies.topics().require(target.queue().topic());
+    topicChecks.requireApplicationTopic(target.queue().topic());
+    TopicConfig topic = topics.require(target.queue().topic());
     if (!record.isRecordBatch()) {
       addMessage(record, topic, target);
       return true;
@@ -173,13 +206,11 @@ final class InboundWrite implements AutoCloseable {
       // The retained copy gets the current time as its store time, so that the copy expires by this
       // server's clock.
       retainedCallbacks.add(
-          dependencies
-              .devices()
-              .retain(
-                  message.stamped(0, 0, dependencies.nowMs()),
-                  peer.permissions().user(),
-                  LinkProperties.hasExpiry(properties),
-                  mutations));
+          devices.retain(
+              message.stamped(0, 0, time.nowMs()),
+              peer.permissions().user(),
+              LinkProperties.hasExpiry(properties),
+              mutations));
     }
     append(message, received);
   }
@@ -192,7 +223,7 @@ final class InboundWrite implements AutoCloseable {
         || TopicAttributes.isCompacted(topic)
         || TopicAttributes.isPriorityTopic(topic)
         || !hasOnlyBrokerProperties(shared)
-        || !dependencies.storage().capabilities().contains(Capability.RECORD_BATCHES)) {
+        || !storage.capabilities().contains(Capability.RECORD_BATCHES)) {
       return false;
     }
     try {
@@ -231,10 +262,7 @@ final class InboundWrite implements AutoCloseable {
   private SendRequest request(
       Message received, TopicConfig topic, LinkPosition.Target target, String properties) {
     return new SendRequestBuilder(target.queue().topic())
-        .queue(
-            dependencies.queueRules().choosesByKey(topic)
-                ? QueueSelector.ANY_QUEUE
-                : target.queue().queue())
+        .queue(queueRules.choosesByKey(topic) ? QueueSelector.ANY_QUEUE : target.queue().queue())
         .sender("", "", received.bornHost(), received.bornTimeMs())
         .flags(received.flag(), received.systemFlag())
         .contents(properties, received.body())
@@ -255,9 +283,9 @@ final class InboundWrite implements AutoCloseable {
   private void awaitQuota(String topic, long bytes) {
     QuotaLimiter.SendPermit permit;
     do {
-      permit = dependencies.quotas().reserveSend(peer.permissions().user(), topic, bytes);
+      permit = quotas.reserveSend(peer.permissions().user(), topic, bytes);
       if (permit.delayMs() > 0) {
-        dependencies.checkOpen();
+        admissionControl.checkOpen();
         quotaWaitMs += permit.delayMs();
         boolean _ = ReadWaiters.await(new Semaphore(0), 1, permit.delayMs());
       }
@@ -268,10 +296,7 @@ final class InboundWrite implements AutoCloseable {
     stored = true;
     for (Mutation mutation : mutations) {
       if (mutation instanceof Mutation.Append(QueueId queue, Message record)) {
-        dependencies
-            .sending()
-            .counters()
-            .sent(queue.topic(), RecordBatch.messageCount(record), record.size());
+        counters.sent(queue.topic(), RecordBatch.messageCount(record), record.size());
       }
     }
   }

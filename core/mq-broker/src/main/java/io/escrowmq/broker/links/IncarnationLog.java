@@ -6,6 +6,7 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.tx.ServerSecret;
 import java.nio.ByteBuffer;
@@ -29,13 +30,15 @@ final class IncarnationLog {
   private static final String ENDS_TABLE = "link-start-offsets";
   private static final int QUEUES_PER_ROW = 2_000;
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final LinkTables tables;
   private final long id;
   private final Map<String, List<Long>> endsAtStart = new TreeMap<>();
   private List<Incarnation> history = List.of();
 
-  IncarnationLog(LinkDependencies dependencies, long id) {
-    this.dependencies = dependencies;
+  IncarnationLog(Storage storage, LinkTables tables, long id) {
+    this.storage = storage;
+    this.tables = tables;
     this.id = id;
   }
 
@@ -52,7 +55,7 @@ final class IncarnationLog {
         endsAtStart.put(
             topic,
             IntStream.range(0, queues)
-                .mapToObj(queue -> dependencies.log().bounds(new QueueId(topic, queue)).max())
+                .mapToObj(queue -> storage.log().bounds(new QueueId(topic, queue)).max())
                 .toList()));
     if (!queueCounts.isEmpty()) {
       tryToStore();
@@ -82,9 +85,9 @@ final class IncarnationLog {
   }
 
   private List<Incarnation> stored() {
-    return dependencies
+    return tables
         .row(HISTORY_TABLE, HISTORY_KEY)
-        .map(row -> Incarnation.readAll(LinkDependencies.valueOf(row)))
+        .map(row -> Incarnation.readAll(LinkTables.valueOf(row)))
         .orElseGet(() -> List.of(new Incarnation(0, storeId(), 0)));
   }
 
@@ -93,8 +96,7 @@ final class IncarnationLog {
    * backup that was made before the first link.
    */
   private long storeId() {
-    return ByteBuffer.wrap(
-            ServerSecret.derived(dependencies.storage().tables(), "link store id").orElseThrow())
+    return ByteBuffer.wrap(ServerSecret.derived(storage.tables(), "link store id").orElseThrow())
         .getLong();
   }
 
@@ -107,11 +109,11 @@ final class IncarnationLog {
             endsAtStart.values().stream().flatMap(List::stream).mapToLong(it -> it).sum()));
     List<Mutation> changes = endRows(number);
     if (all.size() > LinkLimits.MAX_INCARNATIONS + 1) {
-      changes.addAll(dependencies.deletions(ENDS_TABLE, all.remove(1).number() + "@"));
+      changes.addAll(tables.deletions(ENDS_TABLE, all.remove(1).number() + "@"));
     }
     changes.add(
-        LinkDependencies.put(HISTORY_TABLE, HISTORY_KEY, out -> out.list(all, Incarnation::write)));
-    dependencies.write(changes);
+        LinkTables.put(HISTORY_TABLE, HISTORY_KEY, out -> out.list(all, Incarnation::write)));
+    tables.write(changes);
   }
 
   private List<Mutation> endRows(long number) {
@@ -119,7 +121,7 @@ final class IncarnationLog {
     var topics = endsAtStart.entrySet().iterator();
     while (topics.hasNext()) {
       rows.add(
-          LinkDependencies.put(
+          LinkTables.put(
               ENDS_TABLE,
               number + "@" + rows.size(),
               out -> {
@@ -138,8 +140,8 @@ final class IncarnationLog {
    */
   Map<String, List<Long>> endsAtStartOf(Incarnation incarnation) {
     Map<String, List<Long>> ends = new HashMap<>();
-    for (TableRow row : dependencies.rows(ENDS_TABLE, incarnation.number() + "@")) {
-      for (ByteReader in = LinkDependencies.valueOf(row); in.hasMore(); ) {
+    for (TableRow row : tables.rows(ENDS_TABLE, incarnation.number() + "@")) {
+      for (ByteReader in = LinkTables.valueOf(row); in.hasMore(); ) {
         ends.put(in.text(), in.list(ByteReader::number));
       }
     }

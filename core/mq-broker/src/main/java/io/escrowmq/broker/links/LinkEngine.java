@@ -3,6 +3,8 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -12,16 +14,18 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.access.LinkPermissions;
 import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageUsage;
-import io.escrowmq.tx.RandomBytesSource;
-import java.nio.ByteBuffer;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,32 +40,51 @@ public final class LinkEngine {
 
   private static final long DISK_SAMPLE_INTERVAL_MS = 5_000;
 
-  private final LinkDependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final TopicManager topicManager;
+  private final Authority authority;
+  private final LinkTables tables;
+  private final LinkTopicChecks topicChecks;
   private final LongSupplier randomIds;
   private final LinkSource source;
   private final SiteRegistry sites;
   private final LinkInspector inspector;
+  private final Supplier<MigrationReceiver> newMigrationReceiver;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private volatile String ownSite = DEFAULT_SITE;
   private volatile String version = "";
   private LinkStatus.@Nullable ServerInfo server;
   private long serverSampledAtMs;
 
-  public LinkEngine(LinkDependencies dependencies, RandomBytesSource random) {
-    this.dependencies = dependencies;
-    this.randomIds = () -> ByteBuffer.wrap(random.bytes(Long.BYTES)).getLong();
-    OutboundTopics outbound = new OutboundTopics(dependencies);
-    this.source =
-        new LinkSource(
-            dependencies,
-            new IncarnationLog(dependencies, randomIds.getAsLong()),
-            outbound,
-            new ReadWaiters(),
-            new BatchMemoryLimiter(dependencies.settings().limits().maxInFlightBytes()),
-            new ReplayRequests());
-    this.sites = new SiteRegistry(dependencies);
+  LinkEngine(
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      TopicManager topicManager,
+      Authority authority,
+      TargetQueueRules queueRules,
+      LinkTables tables,
+      LinkTopicChecks topicChecks,
+      LongSupplier randomIds,
+      LinkSource source,
+      SiteRegistry sites,
+      Supplier<MigrationReceiver> newMigrationReceiver) {
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.topicManager = topicManager;
+    this.authority = authority;
+    this.tables = tables;
+    this.topicChecks = topicChecks;
+    this.randomIds = randomIds;
+    this.source = source;
+    this.sites = sites;
+    this.newMigrationReceiver = newMigrationReceiver;
     this.inspector =
-        new LinkInspector(dependencies, outbound, source.replays(), dependencies.nowMs());
+        new LinkInspector(
+            settings, storage, time, queueRules, source.outbound(), source.replays(), time.nowMs());
   }
 
   /**
@@ -90,8 +113,8 @@ public final class LinkEngine {
     version = serverVersion;
     Stream.concat(outboundTopics.values().stream().flatMap(List::stream), inboundTopics.stream())
         .forEach(topic -> {
-          dependencies.requireApplicationTopic(topic);
-          TopicConfig _ = BrokerExceptions.await(dependencies.topics().ensure(topic));
+          topicChecks.requireApplicationTopic(topic);
+          TopicConfig _ = BrokerExceptions.await(topicManager.ensure(topic));
         });
     source.outbound().guard(outboundTopics);
     if (outboundTopics.values().stream().anyMatch(topics -> !topics.isEmpty())) {
@@ -110,7 +133,7 @@ public final class LinkEngine {
   }
 
   LocalEndpoint accept(LinkPeer peer, ClientConnection from) {
-    dependencies.checkOpen();
+    source.checkOpen();
     if (peer.site().equals(ownSite)
         || sites.find(peer.site()).flatMap(LinkedSite::connector).isPresent()) {
       throw new BrokerException(
@@ -125,7 +148,7 @@ public final class LinkEngine {
   }
 
   LinkPermissions permissionsOf(Caller caller) {
-    return LinkPermissions.of(dependencies.authority(), dependencies.settings().cluster(), caller);
+    return LinkPermissions.of(authority, settings.cluster(), caller);
   }
 
   /** Returns this broker's view of its link with a site. */
@@ -133,7 +156,7 @@ public final class LinkEngine {
     LinkedSite site = sites.ensure(name);
     return new SiteReport(
         ownSite,
-        dependencies.settings().name(),
+        settings.name(),
         serverInfo(),
         SiteReport.selectQueues(inspector.localQueues(site)),
         inspector.localProblems(site),
@@ -141,9 +164,9 @@ public final class LinkEngine {
   }
 
   private synchronized LinkStatus.ServerInfo serverInfo() {
-    long nowMs = dependencies.steadyMs();
+    long nowMs = time.steadyMs();
     if (server == null || nowMs - serverSampledAtMs >= DISK_SAMPLE_INTERVAL_MS) {
-      StorageUsage usage = dependencies.storage().maintenance().usage();
+      StorageUsage usage = storage.maintenance().usage();
       server =
           new LinkStatus.ServerInfo(
               version, usage.usedBytes().orElse(-1), usage.freeBytes().orElse(-1));
@@ -176,11 +199,12 @@ public final class LinkEngine {
 
   /** Creates the local end of a link from RocketMQ. */
   public MigrationReceiver migrationReceiver() {
-    return new MigrationReceiver(dependencies);
+    return newMigrationReceiver.get();
   }
 
   LinkAdmin admin() {
-    return new BrokerLinkAdmin(dependencies, sites, inspector, source, ownSite);
+    return new BrokerLinkAdmin(
+        settings, topicManager, tables, topicChecks, sites, inspector, source, ownSite);
   }
 
   /**
@@ -199,7 +223,7 @@ public final class LinkEngine {
   /** Returns the queues for which reads are waiting. */
   public List<QueueId> watchedQueues() {
     return source.waiters().topics().stream()
-        .flatMap(topic -> dependencies.topics().allQueues(topic).stream())
+        .flatMap(topic -> topicManager.allQueues(topic).stream())
         .toList();
   }
 

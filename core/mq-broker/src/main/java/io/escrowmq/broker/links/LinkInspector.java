@@ -3,6 +3,7 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.links.LinkStatus.Direction;
 import io.escrowmq.spi.protocol.links.LinkStatus.Problem;
@@ -11,7 +12,9 @@ import io.escrowmq.spi.protocol.links.LinkStatus.QueueStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,17 +34,26 @@ final class LinkInspector {
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(15);
   private static final long NOTICE_DURATION_MS = Duration.ofDays(1).toMillis();
 
-  private final LinkDependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final TargetQueueRules queueRules;
   private final OutboundTopics outbound;
   private final ReplayRequests replays;
   private final long startedAtMs;
 
   LinkInspector(
-      LinkDependencies dependencies,
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      TargetQueueRules queueRules,
       OutboundTopics outbound,
       ReplayRequests replays,
       long startedAtMs) {
-    this.dependencies = dependencies;
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.queueRules = queueRules;
     this.outbound = outbound;
     this.replays = replays;
     this.startedAtMs = startedAtMs;
@@ -63,7 +75,7 @@ final class LinkInspector {
     LinkStatus.ServerInfo server = LinkStatus.ServerInfo.UNKNOWN;
     for (LinkedSite.ReceivedReport received : site.reports()) {
       server = received.report().server();
-      long reportAgeMs = Math.max(0, dependencies.nowMs() - received.atMs());
+      long reportAgeMs = Math.max(0, time.nowMs() - received.atMs());
       for (QueueStatus remote : received.report().queues()) {
         queues.computeIfPresent(
             new QueueKey(
@@ -124,13 +136,13 @@ final class LinkInspector {
       }
     }
     for (QueueId queue : outbound.queuesOf(site.name())) {
-      QueueBounds bounds = dependencies.log().bounds(queue);
+      QueueBounds bounds = storage.log().bounds(queue);
       long position = Math.max(bounds.min(), outbound.acknowledgedOffset(site.name(), queue));
       long waiting = bounds.sizeFrom(position);
       queues.add(
           new QueueStatus(
               Direction.OUTBOUND,
-              dependencies.settings().name(),
+              settings.name(),
               queue,
               position,
               waiting,
@@ -151,19 +163,18 @@ final class LinkInspector {
    * stopped.
    */
   private long ageMs(QueueId queue, long offset) {
-    long nowMs = dependencies.nowMs();
+    long nowMs = time.nowMs();
     try {
       long storeMs =
-          dependencies
-              .storage()
+          storage
               .archive()
               .estimatedStoreMs(queue, offset)
               .orElseGet(() ->
-                  MessageLookups.firstFrom(dependencies.log(), queue, offset, Message::storeTimeMs)
+                  MessageLookups.firstFrom(storage.log(), queue, offset, Message::storeTimeMs)
                       .orElse(nowMs));
       return Math.max(0, nowMs - storeMs);
     } catch (StorageException e) {
-      UnreadableQueues.requireOnlyQueueFailed(dependencies, queue, offset, e);
+      UnreadableQueues.requireOnlyQueueFailed(storage, queue, offset, e);
       return 0;
     }
   }
@@ -176,7 +187,7 @@ final class LinkInspector {
     List<Problem> problems = new ArrayList<>();
     boolean expected = site.lastContactMs() > 0 || site.connector().isPresent();
     long sinceMs = site.lastContactMs() > 0 ? site.lastContactMs() : startedAtMs;
-    if (expected && dependencies.nowMs() - sinceMs >= SILENCE_TIMEOUT.toMillis()) {
+    if (expected && time.nowMs() - sinceMs >= SILENCE_TIMEOUT.toMillis()) {
       problems.add(
           new Problem(
               ProblemKind.SILENT,
@@ -216,7 +227,7 @@ final class LinkInspector {
       state.positions().values().stream()
           .map(it -> it.target().queue().topic())
           .distinct()
-          .filter(dependencies.queueRules()::hasMisplacedKeys)
+          .filter(queueRules::hasMisplacedKeys)
           .forEach(topic -> problems.add(misplacedKeys(topic)));
     }
     replays
@@ -297,6 +308,6 @@ final class LinkInspector {
   }
 
   private boolean isRecent(long atMs) {
-    return atMs > 0 && dependencies.nowMs() - atMs < NOTICE_DURATION_MS;
+    return atMs > 0 && time.nowMs() - atMs < NOTICE_DURATION_MS;
   }
 }

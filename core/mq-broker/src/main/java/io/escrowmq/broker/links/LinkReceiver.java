@@ -13,9 +13,13 @@ import io.escrowmq.broker.links.protocol.ResumeRules;
 import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
 import io.escrowmq.broker.links.protocol.SourceHistory;
 import io.escrowmq.broker.links.protocol.StoreRequest;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +40,12 @@ final class LinkReceiver {
   private static final long NO_SESSION = 0;
   private static final long CONFLICT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(15);
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final LinkTables tables;
+  private final LinkTopicChecks topicChecks;
+  private final Function<LinkPeer, InboundWrite> newWrite;
   private final String site;
   private final String sourceBroker;
   private final PositionStore store;
@@ -45,12 +55,27 @@ final class LinkReceiver {
 
   private record RefusedSource(List<Incarnation> incarnations, String address, long atMs) {}
 
-  LinkReceiver(LinkDependencies dependencies, String site, String sourceBroker) {
-    this.dependencies = dependencies;
+  LinkReceiver(
+      Storage storage,
+      TimeSource time,
+      TopicManager topics,
+      MessageWriter messageWriter,
+      TargetQueueRules queueRules,
+      LinkTables tables,
+      LinkTopicChecks topicChecks,
+      Function<LinkPeer, InboundWrite> newWrite,
+      String site,
+      String sourceBroker) {
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.tables = tables;
+    this.topicChecks = topicChecks;
+    this.newWrite = newWrite;
     this.site = site;
     this.sourceBroker = sourceBroker;
-    this.store = new PositionStore(dependencies, site, sourceBroker);
-    this.compaction = new TargetCompaction(dependencies);
+    this.store = new PositionStore(messageWriter, tables, site, sourceBroker);
+    this.compaction = new TargetCompaction(storage, topics, queueRules);
   }
 
   TargetCompaction compaction() {
@@ -71,24 +96,21 @@ final class LinkReceiver {
    */
   boolean hasConflict() {
     RefusedSource last = refused;
-    return last != null && dependencies.steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;
+    return last != null && time.steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;
   }
 
   synchronized PositionsRequest.Response positions(List<String> targetTopics, long randomId) {
     PositionStore.Snapshot state = store.current();
     Map<String, Long> writeQueues = new HashMap<>();
     targetTopics.forEach(topic ->
-        dependencies
-            .topics()
-            .configured(topic)
-            .ifPresent(it -> writeQueues.put(topic, (long) it.writeQueues())));
+        topics.configured(topic).ifPresent(it -> writeQueues.put(topic, (long) it.writeQueues())));
     offeredSessionId = randomId | 1;
     return new PositionsRequest.Response(
         offeredSessionId,
         state.history().incarnations(),
         List.copyOf(state.positions().values()),
         writeQueues,
-        targetTopics.stream().filter(dependencies::isCompacted).toList());
+        targetTopics.stream().filter(topicChecks::isCompacted).toList());
   }
 
   synchronized List<LinkPosition> open(LinkPeer peer, OpenRequest request, boolean declaredHere) {
@@ -98,7 +120,7 @@ final class LinkReceiver {
     List<Incarnation> incarnations = request.source().incarnations();
     ResumeRules rules = new ResumeRules(before.history(), incarnations);
     if (rules.isConflict()) {
-      refused = new RefusedSource(incarnations, peer.address(), dependencies.steadyMs());
+      refused = new RefusedSource(incarnations, peer.address(), time.steadyMs());
       throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, conflictText(), "");
     }
     compaction.onOpen(request, declaredHere);
@@ -111,7 +133,7 @@ final class LinkReceiver {
           "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes with the server at {}",
           site,
           peer.address());
-      history = history.withResetAt(dependencies.nowMs());
+      history = history.withResetAt(time.nowMs());
     }
     request
         .source()
@@ -144,14 +166,14 @@ final class LinkReceiver {
       if (old != null) {
         positions.put(
             queue.id(),
-            new ForkVerifier(dependencies)
+            new ForkVerifier(storage)
                 .verify(old, rules.resume(old, queue), request.source())
                 .withTarget(Objects.requireNonNullElse(target, old.target())));
       } else if (target != null) {
         // A compacted topic is state, which a receiver that has lost its store needs in full.
         boolean whole =
             request.source().compaction().containsKey(queue.id().topic())
-                && dependencies.isCompacted(target.queue().topic());
+                && topicChecks.isCompacted(target.queue().topic());
         positions.put(
             queue.id(),
             LinkPosition.initial(
@@ -185,7 +207,7 @@ final class LinkReceiver {
     PositionStore.Snapshot before = store.current();
     requireSession(request.sessionId(), before.sessionId());
     List<LinkPosition> changed = new ArrayList<>();
-    try (InboundWrite write = new InboundWrite(dependencies, peer)) {
+    try (InboundWrite write = newWrite.apply(peer)) {
       for (LinkBatch.QueuePart part : request.batch().parts()) {
         LinkPosition position = before.positions().get(part.source());
         if (position == null || !position.isVerified() || position.next() != part.from()) {
@@ -197,8 +219,7 @@ final class LinkReceiver {
         // The missed count is capped by the offsets that this write has passed. A stopped queue
         // receives the same part at each retry, and would otherwise count the same offsets again.
         changed.add(
-            after.withMissed(
-                Math.min(compacted, after.next() - part.from()), dependencies.nowMs()));
+            after.withMissed(Math.min(compacted, after.next() - part.from()), time.nowMs()));
       }
       store.write(before.sessionId(), before.history(), changed, write.mutations());
       write.onStored();
@@ -293,7 +314,7 @@ final class LinkReceiver {
   private void repair(
       SourceHistory history, List<LinkPosition> changed, String action, Map<String, ?> details) {
     offeredSessionId = NO_SESSION;
-    store.write(NO_SESSION, history, changed, List.of(dependencies.audit(action, site, details)));
+    store.write(NO_SESSION, history, changed, List.of(tables.audit(action, site, details)));
   }
 
   synchronized void delete() {

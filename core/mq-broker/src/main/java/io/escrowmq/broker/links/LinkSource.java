@@ -1,5 +1,6 @@
 package io.escrowmq.broker.links;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.links.protocol.DescribeRequest;
 import io.escrowmq.broker.links.protocol.ForkMessage;
@@ -14,11 +15,12 @@ import io.escrowmq.broker.links.protocol.ResumeRules;
 import io.escrowmq.broker.links.protocol.SourceDescription;
 import io.escrowmq.broker.links.protocol.SourceDescription.Comparison;
 import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.MessageLookups;
-import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,13 @@ final class LinkSource {
 
   private static final long QUOTA_POLL_MS = 50;
 
-  private final LinkDependencies dependencies;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topicManager;
+  private final QuotaLimiter quotas;
+  private final LinkTopicChecks topicChecks;
+  private final BiFunction<LinkPeer, Integer, BatchAssembler> newAssembler;
   private final IncarnationLog incarnations;
   private final OutboundTopics outbound;
   private final ReadWaiters waiters;
@@ -49,22 +58,30 @@ final class LinkSource {
   private final ReplayRequests replays;
 
   LinkSource(
-      LinkDependencies dependencies,
+      BlockStorage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topicManager,
+      QuotaLimiter quotas,
+      LinkTopicChecks topicChecks,
+      BiFunction<LinkPeer, Integer, BatchAssembler> newAssembler,
       IncarnationLog incarnations,
       OutboundTopics outbound,
       ReadWaiters waiters,
       BatchMemoryLimiter memory,
       ReplayRequests replays) {
-    this.dependencies = dependencies;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.topicManager = topicManager;
+    this.quotas = quotas;
+    this.topicChecks = topicChecks;
+    this.newAssembler = newAssembler;
     this.incarnations = incarnations;
     this.outbound = outbound;
     this.waiters = waiters;
     this.memory = memory;
     this.replays = replays;
-  }
-
-  LinkDependencies dependencies() {
-    return dependencies;
   }
 
   IncarnationLog incarnations() {
@@ -88,7 +105,7 @@ final class LinkSource {
   }
 
   SourceDescription describe(LinkPeer peer, DescribeRequest request) {
-    dependencies.checkOpen();
+    admissionControl.checkOpen();
     Map<String, String> refusals = refusals(peer, request.topics());
     // An active topic stays linked even if it is currently refused, so that it keeps its offsets
     // and its protection from retention.
@@ -97,8 +114,7 @@ final class LinkSource {
         request.topics().stream()
             .filter(topic ->
                 outbound.isActive(peer.site(), topic)
-                    || (!refusals.containsKey(topic)
-                        && dependencies.topics().queueCount(topic) > 0))
+                    || (!refusals.containsKey(topic) && topicManager.queueCount(topic) > 0))
             .toList(),
         request.positions().stream().map(it -> it.source().topic()).collect(Collectors.toSet()));
     List<Incarnation> history = incarnations.history();
@@ -120,7 +136,7 @@ final class LinkSource {
               .ifPresent(it -> forkMessages.put(id, it));
           queues.add(queue);
         } catch (StorageException e) {
-          UnreadableQueues.requireOnlyQueueFailed(dependencies, id, 0, e);
+          UnreadableQueues.requireOnlyQueueFailed(storage, id, 0, e);
           refusals.put(id.topic(), UnreadableQueues.stopReason(e));
         }
       }
@@ -141,8 +157,8 @@ final class LinkSource {
       return Optional.empty();
     }
     String topic = queue.id().topic();
-    MessageFilter filter = filterOf(topic, request.filters().getOrDefault(topic, ""));
-    return new ForkVerifier(dependencies)
+    MessageFilter filter = topicChecks.filterOf(topic, request.filters().getOrDefault(topic, ""));
+    return new ForkVerifier(storage)
         .lastUnacknowledged(queue, it -> LinkFilters.isCopied(it, filter, peer.site()));
   }
 
@@ -150,7 +166,7 @@ final class LinkSource {
     return queues.stream()
         .map(it -> it.id().topic())
         .distinct()
-        .flatMap(it -> dependencies.topics().configured(it).stream())
+        .flatMap(it -> topicManager.configured(it).stream())
         .filter(TopicAttributes::isCompacted)
         .collect(
             Collectors.toMap(
@@ -159,35 +175,12 @@ final class LinkSource {
 
   private Map<QueueId, Long> replayOffsets(
       LinkPeer peer, List<SourceQueue> queues, Set<QueueId> ofReceiver) {
-    replays.retainTopics(dependencies::isCompacted);
+    replays.retainTopics(topicChecks::isCompacted);
     return queues.stream()
         .filter(it ->
             ofReceiver.contains(it.id())
                 && replays.onDescribe(peer.site(), it.id(), it.bounds().min()))
         .collect(Collectors.toMap(SourceQueue::id, it -> it.bounds().min()));
-  }
-
-  /**
-   * Copies a compacted topic to a site again. Returns false if the site does not read the topic.
-   */
-  boolean replay(String site, String topic) {
-    if (!outbound.isActive(site, topic)) {
-      return false;
-    }
-    if (!dependencies.isCompacted(topic)) {
-      throw new BrokerException(
-          ErrorCode.ILLEGAL_OPERATION,
-          "topic " + topic + " is not compacted, so a replay would deliver its messages twice",
-          "Replay only compacted topics.");
-    }
-    dependencies.write(List.of(dependencies.audit("link.replay", site, Map.of("topic", topic))));
-    dependencies.topics().allQueues(topic).forEach(queue -> replays.add(site, queue));
-    waiters.wake(topic);
-    return true;
-  }
-
-  private MessageFilter filterOf(String topic, String expression) {
-    return dependencies.reading().filters().of(LinkFilters.subscription(topic, expression));
   }
 
   private SourceQueue describe(
@@ -196,15 +189,13 @@ final class LinkSource {
       @Nullable LinkPosition position,
       long forkOffset,
       boolean restarted) {
-    MessageLog log = dependencies.log();
+    MessageLog log = storage.log();
     long start =
         position != null && position.state() == LinkPosition.State.RESUMING
             ? log.offsetAt(queue, position.resumeFromMs())
             : outbound.acknowledgedOffset(peer.site(), queue);
     QueueBounds bounds = log.bounds(queue);
-    long localStart =
-        Math.clamp(
-            dependencies.reading().storage().archivedBelow(queue), bounds.min(), bounds.max());
+    long localStart = Math.clamp(storage.archivedBelow(queue), bounds.min(), bounds.max());
     return new SourceQueue(
         queue,
         new QueueBounds(localStart, bounds.max()),
@@ -218,8 +209,8 @@ final class LinkSource {
     int queues = 0;
     for (String topic : topics) {
       try {
-        requireReadable(peer, topic);
-        queues += dependencies.topics().queueCount(topic);
+        topicChecks.requireReadable(peer, topic);
+        queues += topicManager.queueCount(topic);
         if (queues > LinkLimits.MAX_QUEUES) {
           refusals.put(
               topic,
@@ -232,16 +223,6 @@ final class LinkSource {
       }
     }
     return refusals;
-  }
-
-  private void requireReadable(LinkPeer peer, String topic) {
-    peer.permissions().requireToRead(topic);
-    dependencies.requireApplicationTopic(topic);
-    ReadChecks checks = dependencies.reading().checks();
-    checks.requireConsumable(OutboundTopics.groupOf(peer.site()), topic);
-    if (dependencies.topics().queueCount(topic) > 0) {
-      TopicConfig _ = checks.readable(topic);
-    }
   }
 
   private static long forkOffset(Map<String, List<Long>> endsByTopic, QueueId queue) {
@@ -266,7 +247,7 @@ final class LinkSource {
         throw e;
       }
       UnreadableQueues.requireOnlyQueueFailed(
-          dependencies, position.source(), position.last().offset(), e);
+          storage, position.source(), position.last().offset(), e);
       return Comparison.UNAVAILABLE;
     }
   }
@@ -275,7 +256,7 @@ final class LinkSource {
     if (expected.offset() < 0) {
       return Comparison.UNAVAILABLE;
     }
-    return MessageLookups.at(dependencies.log(), queue, expected.offset())
+    return MessageLookups.at(storage.log(), queue, expected.offset())
         .map(MessageFingerprint::of)
         .map(found -> found.equals(expected) ? Comparison.MATCHES : Comparison.DIFFERS)
         .orElse(Comparison.UNAVAILABLE);
@@ -285,7 +266,6 @@ final class LinkSource {
     if (request.incarnationId() != incarnations.currentId()) {
       throw LinkEndpoint.staleSession("the source has restarted");
     }
-    TimeSource time = dependencies.reading().time();
     long deadlineMs = time.steadyMs() + request.waitMs();
     Semaphore appended = new Semaphore(0);
     try (var _ =
@@ -297,13 +277,14 @@ final class LinkSource {
         int _ = appended.drainPermits();
         List<BatchAssembler.Backlog> backlogs = backlogs(peer, request, first);
         boolean throttled =
-            backlogs.removeIf(it ->
-                !dependencies.quotas().mayDeliver(peer.permissions().user(), it.queue().topic()));
+            backlogs.removeIf(
+                it -> !quotas.mayDeliver(peer.permissions().user(), it.queue().topic()));
         if (!backlogs.isEmpty()) {
           return memory.run(
               request.maxBytes(),
               () ->
-                  new BatchAssembler(dependencies, peer, request.maxBytes())
+                  newAssembler
+                      .apply(peer, request.maxBytes())
                       .assemble(backlogs, request.sequence()));
         }
         long leftMs = deadlineMs - time.steadyMs();
@@ -321,14 +302,14 @@ final class LinkSource {
    */
   private List<BatchAssembler.Backlog> backlogs(
       LinkPeer peer, ReadRequest request, boolean acknowledge) {
-    dependencies.checkOpen();
+    admissionControl.checkOpen();
     List<BatchAssembler.Backlog> backlogs = new ArrayList<>();
     for (ReadRequest.TopicCursors topic : request.topics()) {
       requireUnchanged(peer, topic);
-      MessageFilter filter = filterOf(topic.topic(), topic.filter());
+      MessageFilter filter = topicChecks.filterOf(topic.topic(), topic.filter());
       for (ReadRequest.Cursor cursor : topic.cursors()) {
         QueueId queue = new QueueId(topic.topic(), cursor.queue());
-        QueueBounds bounds = dependencies.log().bounds(queue);
+        QueueBounds bounds = storage.log().bounds(queue);
         if (cursor.offset() > bounds.max()) {
           throw LinkEndpoint.staleSession("the position in " + queue + " is beyond the end");
         }
@@ -337,7 +318,7 @@ final class LinkSource {
           if (cursor.offset() == bounds.min()
               && cursor.offset() < outbound.acknowledgedOffset(peer.site(), queue)) {
             // The site copies the whole queue again, so earlier compaction leaves no gap.
-            new CompactionGaps(dependencies, peer.site()).onLinked(queue);
+            outbound.gapsOf(peer.site()).onLinked(queue);
           }
           outbound.acknowledge(peer.site(), queue, cursor.offset());
         }
@@ -355,14 +336,18 @@ final class LinkSource {
    */
   private void requireUnchanged(LinkPeer peer, ReadRequest.TopicCursors topic) {
     try {
-      requireReadable(peer, topic.topic());
+      topicChecks.requireReadable(peer, topic.topic());
     } catch (BrokerException e) {
       throw LinkEndpoint.staleSession(e.describe());
     }
-    if (dependencies.topics().queueCount(topic.topic()) != topic.queueCount()
+    if (topicManager.queueCount(topic.topic()) != topic.queueCount()
         || (topic.queueCount() > 0 && !outbound.isActive(peer.site(), topic.topic()))) {
       throw LinkEndpoint.staleSession(
           "the linked queues of topic " + topic.topic() + " have changed");
     }
+  }
+
+  void checkOpen() {
+    admissionControl.checkOpen();
   }
 }

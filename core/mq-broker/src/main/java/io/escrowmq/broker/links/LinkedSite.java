@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,10 @@ final class LinkedSite {
   static final String TABLE = "link-sites";
   private static final long SAVE_INTERVAL_MS = 60_000;
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
+  private final LinkTables tables;
+  private final BiFunction<String, String, LinkReceiver> newReceiver;
   private final String name;
   private final Map<String, LinkReceiver> receivers = new ConcurrentSkipListMap<>();
   private final Map<String, ReceivedReport> reports = new ConcurrentSkipListMap<>();
@@ -42,8 +48,16 @@ final class LinkedSite {
   /** The last report of one of the site's brokers. */
   record ReceivedReport(SiteReport report, long atMs) {}
 
-  LinkedSite(LinkDependencies dependencies, String name) {
-    this.dependencies = dependencies;
+  LinkedSite(
+      Storage storage,
+      TimeSource time,
+      LinkTables tables,
+      BiFunction<String, String, LinkReceiver> newReceiver,
+      String name) {
+    this.storage = storage;
+    this.time = time;
+    this.tables = tables;
+    this.newReceiver = newReceiver;
     this.name = name;
   }
 
@@ -90,7 +104,7 @@ final class LinkedSite {
         sourceBroker,
         _ -> {
           requireRoom(receivers);
-          return new LinkReceiver(dependencies, name, sourceBroker);
+          return newReceiver.apply(name, sourceBroker);
         });
   }
 
@@ -106,7 +120,7 @@ final class LinkedSite {
 
   void load(TableRow row) {
     listed = true;
-    ByteReader in = LinkDependencies.valueOf(row);
+    ByteReader in = LinkTables.valueOf(row);
     if (in.hasMore()) {
       long atMs = in.number();
       SiteReport report = SiteReport.read(in);
@@ -117,10 +131,10 @@ final class LinkedSite {
 
   void register() {
     if (!listed) {
-      dependencies.write(
+      tables.write(
           List.of(
-              LinkDependencies.put(TABLE, name + "@", _ -> {}),
-              dependencies.audit("link.add", name, Map.of())));
+              LinkTables.put(TABLE, name + "@", _ -> {}),
+              tables.audit("link.add", name, Map.of())));
       listed = true;
     }
   }
@@ -128,7 +142,7 @@ final class LinkedSite {
   void onRequest(ClientConnection from) {
     register();
     connection = from;
-    lastContactMs = dependencies.nowMs();
+    lastContactMs = time.nowMs();
   }
 
   void onReport(SiteReport report) {
@@ -136,19 +150,18 @@ final class LinkedSite {
     if (!reports.containsKey(broker)) {
       requireRoom(reports);
     }
-    long nowMs = dependencies.nowMs();
+    long nowMs = time.nowMs();
     lastContactMs = nowMs;
     SiteReport kept = report.withCommands(List.of());
     reports.put(broker, new ReceivedReport(kept, nowMs));
     // The report is saved only while the store is writable. A full disk must not end the
     // connection, because space is freed only after the link has copied the messages.
     if (Math.abs(nowMs - savedAtMs.getOrDefault(broker, 0L)) >= SAVE_INTERVAL_MS
-        && dependencies.storage().maintenance().health().writable()) {
+        && storage.maintenance().health().writable()) {
       savedAtMs.put(broker, nowMs);
-      dependencies.write(
+      tables.write(
           List.of(
-              LinkDependencies.put(
-                  TABLE, name + "@" + broker, out -> kept.write(out.number(nowMs)))));
+              LinkTables.put(TABLE, name + "@" + broker, out -> kept.write(out.number(nowMs)))));
     }
   }
 
@@ -175,9 +188,9 @@ final class LinkedSite {
   }
 
   void remove(boolean forget) {
-    List<Mutation> changes = new ArrayList<>(dependencies.deletions(TABLE, name + "@"));
-    changes.add(dependencies.audit("link.remove", name, Map.of("forget", forget)));
-    dependencies.write(changes);
+    List<Mutation> changes = new ArrayList<>(tables.deletions(TABLE, name + "@"));
+    changes.add(tables.audit("link.remove", name, Map.of("forget", forget)));
+    tables.write(changes);
     listed = false;
     lastContactMs = 0;
     reports.clear();

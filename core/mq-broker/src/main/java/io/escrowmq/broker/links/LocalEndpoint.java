@@ -62,7 +62,7 @@ final class LocalEndpoint implements LinkEndpoint {
   }
 
   private LinkReceiver receiver(String sourceBroker) {
-    source.dependencies().checkOpen();
+    source.checkOpen();
     return site.receiver(sourceBroker);
   }
 }

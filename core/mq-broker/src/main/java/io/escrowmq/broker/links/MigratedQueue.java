@@ -26,7 +26,7 @@ public record MigratedQueue(
 
   /** Returns the mutation that stores this position. */
   public Mutation.Put put() {
-    return LinkDependencies.put(
+    return LinkTables.put(
         TABLE,
         key(),
         out ->
@@ -44,7 +44,7 @@ public record MigratedQueue(
   }
 
   static MigratedQueue of(TableRow row) {
-    ByteReader in = LinkDependencies.valueOf(row);
+    ByteReader in = LinkTables.valueOf(row);
     return new MigratedQueue(
         new QueueId(in.text(), in.count()),
         in.text(),

@@ -1,11 +1,17 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.net.InetSocketAddress;
@@ -21,17 +27,39 @@ public final class MigrationReceiver {
 
   private static final String MOVED_GROUPS_TABLE = "link-moved-groups";
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final GroupTable groups;
+  private final OffsetTable offsets;
+  private final MessageWriter messageWriter;
+  private final LinkTables tables;
+  private final BrokerCounters counters;
   private final Set<String> movedGroups = ConcurrentHashMap.newKeySet();
 
-  MigrationReceiver(LinkDependencies dependencies) {
-    this.dependencies = dependencies;
-    dependencies.rows(MOVED_GROUPS_TABLE, "").forEach(it -> movedGroups.add(it.key().asUtf8()));
+  MigrationReceiver(
+      Storage storage,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      GroupTable groups,
+      OffsetTable offsets,
+      MessageWriter messageWriter,
+      LinkTables tables,
+      BrokerCounters counters) {
+    this.storage = storage;
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.groups = groups;
+    this.offsets = offsets;
+    this.messageWriter = messageWriter;
+    this.tables = tables;
+    this.counters = counters;
+    tables.rows(MOVED_GROUPS_TABLE, "").forEach(it -> movedGroups.add(it.key().asUtf8()));
   }
 
   /** Returns the stored positions of all queues. */
   public List<MigratedQueue> queues() {
-    return dependencies.rows(MigratedQueue.TABLE, "").stream().map(MigratedQueue::of).toList();
+    return tables.rows(MigratedQueue.TABLE, "").stream().map(MigratedQueue::of).toList();
   }
 
   /** Returns the stored position of a queue. */
@@ -40,12 +68,12 @@ public final class MigrationReceiver {
   }
 
   private TableRow rowOf(MigratedQueue queue) {
-    return dependencies.row(MigratedQueue.TABLE, queue.key()).orElseThrow();
+    return tables.row(MigratedQueue.TABLE, queue.key()).orElseThrow();
   }
 
   private MigratedQueue positionIn(TableRow row) {
     MigratedQueue stored = MigratedQueue.of(row);
-    return stored.withTargetEnd(dependencies.log().bounds(stored.target()).max());
+    return stored.withTargetEnd(storage.log().bounds(stored.target()).max());
   }
 
   /**
@@ -57,9 +85,9 @@ public final class MigrationReceiver {
    */
   public void store(
       MigratedQueue from, List<Message> messages, long next, InetSocketAddress storeHost) {
-    dependencies.checkOpen();
+    admissionControl.checkOpen();
     QueueId target = from.target();
-    if (target.queue() >= dependencies.topics().queueCount(target.topic())) {
+    if (target.queue() >= topics.queueCount(target.topic())) {
       throw new BrokerException(
           ErrorCode.TOPIC_NOT_FOUND,
           "the queue " + target + " no longer exists on this server",
@@ -84,11 +112,9 @@ public final class MigrationReceiver {
                     .put());
     messages.forEach(
         it -> batch.add(new Mutation.Append(target, it.withPlace(target.queue(), storeHost))));
-    if (dependencies.sending().messageWriter().writeAndWait(batch.build()).applied()) {
-      dependencies
-          .sending()
-          .counters()
-          .sent(target.topic(), messages.size(), messages.stream().mapToLong(Message::size).sum());
+    if (messageWriter.writeAndWait(batch.build()).applied()) {
+      counters.sent(
+          target.topic(), messages.size(), messages.stream().mapToLong(Message::size).sum());
     }
   }
 
@@ -98,10 +124,10 @@ public final class MigrationReceiver {
    */
   public boolean followsGroup(String group, boolean hasMembers) {
     if (hasMembers && !movedGroups.contains(group)) {
-      dependencies.write(List.of(LinkDependencies.put(MOVED_GROUPS_TABLE, group, _ -> {})));
+      tables.write(List.of(LinkTables.put(MOVED_GROUPS_TABLE, group, _ -> {})));
       movedGroups.add(group);
     }
-    return !movedGroups.contains(group) && dependencies.groups().contains(group);
+    return !movedGroups.contains(group) && groups.contains(group);
   }
 
   /**
@@ -110,7 +136,6 @@ public final class MigrationReceiver {
    */
   public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
     long offset = Math.min(sourceOffset, queue.alignedUntil());
-    OffsetTable offsets = dependencies.offsets();
     if (offset > offsets.find(group, queue.target()).orElse(-1)) {
       offsets.commitAsync(group, queue.target(), offset);
     }

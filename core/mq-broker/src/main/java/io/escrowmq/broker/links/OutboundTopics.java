@@ -1,8 +1,11 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -11,6 +14,7 @@ import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.TableRow;
@@ -32,7 +36,13 @@ final class OutboundTopics {
   private static final String TABLE = "link-topics";
   private static final String GUARD_OWNER = "links";
 
-  private final LinkDependencies dependencies;
+  private final BrokerSettings settings;
+  private final BlockStorage storage;
+  private final TopicManager topicManager;
+  private final GroupTable groups;
+  private final OffsetTable offsetTable;
+  private final RetentionClock retentionClock;
+  private final LinkTables tables;
   private final Map<String, Map<String, LinkedTopic>> bySite = new ConcurrentHashMap<>();
   private final Map<String, Map<QueueId, Long>> acknowledged = new ConcurrentHashMap<>();
 
@@ -45,8 +55,21 @@ final class OutboundTopics {
    */
   private record LinkedTopic(int queues, boolean active, boolean guarded) {}
 
-  OutboundTopics(LinkDependencies dependencies) {
-    this.dependencies = dependencies;
+  OutboundTopics(
+      BrokerSettings settings,
+      BlockStorage storage,
+      TopicManager topicManager,
+      GroupTable groups,
+      OffsetTable offsetTable,
+      RetentionClock retentionClock,
+      LinkTables tables) {
+    this.settings = settings;
+    this.storage = storage;
+    this.topicManager = topicManager;
+    this.groups = groups;
+    this.offsetTable = offsetTable;
+    this.retentionClock = retentionClock;
+    this.tables = tables;
   }
 
   static String groupOf(String site) {
@@ -56,13 +79,13 @@ final class OutboundTopics {
   /** Loads the rows, and returns the number of queues of each topic that was ever linked. */
   Map<String, Integer> load() {
     Map<String, Integer> queueCounts = new HashMap<>();
-    for (TableRow row : dependencies.rows(TABLE, "")) {
+    for (TableRow row : tables.rows(TABLE, "")) {
       String[] key = row.key().asUtf8().split("@", 2);
-      ByteReader in = LinkDependencies.valueOf(row);
+      ByteReader in = LinkTables.valueOf(row);
       LinkedTopic topic = new LinkedTopic(in.count(), in.flag(), in.flag());
       topicsOf(key[0]).put(key[1], topic);
       queueCounts.merge(
-          key[1], Math.max(topic.queues(), dependencies.topics().queueCount(key[1])), Math::max);
+          key[1], Math.max(topic.queues(), topicManager.queueCount(key[1])), Math::max);
     }
     return queueCounts;
   }
@@ -79,14 +102,14 @@ final class OutboundTopics {
     Set<String> before =
         bySite.keySet().stream().filter(this::isGuarded).collect(Collectors.toSet());
     boolean needed = topicsBySite.values().stream().anyMatch(it -> !it.isEmpty());
-    if (needed && !dependencies.storage().capabilities().contains(Capability.RETENTION_GUARD)) {
+    if (needed && !storage.capabilities().contains(Capability.RETENTION_GUARD)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "this storage engine cannot keep messages until a link has copied them",
           "Use one of the bundled engines, or remove the setting 'up'.");
     }
     if (needed == before.isEmpty()) {
-      dependencies.write(
+      tables.write(
           List.of(
               needed ? RetentionGuard.require(GUARD_OWNER) : RetentionGuard.release(GUARD_OWNER)));
     }
@@ -122,14 +145,14 @@ final class OutboundTopics {
       for (String name : topics) {
         changed.merge(
             name,
-            new LinkedTopic(dependencies.topics().queueCount(name), true, guarded),
+            new LinkedTopic(topicManager.queueCount(name), true, guarded),
             (old, now) -> new LinkedTopic(Math.max(old.queues(), now.queues()), true, guarded));
       }
       changed.entrySet().removeAll(known.entrySet());
       if (changed.values().stream().anyMatch(it -> !it.active())) {
-        dependencies.offsets().delete(groupOf(site), topic -> !topics.contains(topic));
+        offsetTable.delete(groupOf(site), topic -> !topics.contains(topic));
       }
-      dependencies.write(
+      tables.write(
           changed.entrySet().stream().map(it -> row(site, it.getKey(), it.getValue())).toList());
       Set<String> added =
           topics.stream()
@@ -141,7 +164,7 @@ final class OutboundTopics {
   }
 
   private static Mutation row(String site, String name, LinkedTopic topic) {
-    return LinkDependencies.put(
+    return LinkTables.put(
         TABLE,
         site + "@" + name,
         out -> out.number(topic.queues()).flag(topic.active()).flag(topic.guarded()));
@@ -149,15 +172,12 @@ final class OutboundTopics {
 
   private void initializeGroup(String site, Set<String> addedTopics) {
     List<QueueId> queues = queuesOf(site);
-    GroupTable groups = dependencies.groups();
     if (!queues.isEmpty() && !groups.contains(groupOf(site))) {
-      groups.put(GroupConfig.of(groupOf(site), 0), dependencies.topics());
+      groups.put(GroupConfig.of(groupOf(site), 0), topicManager);
     }
     acknowledged.remove(site);
     Map<QueueId, Long> offsets = offsetsOf(site);
-    queues.stream()
-        .filter(queue -> !offsets.containsKey(queue))
-        .forEach(new CompactionGaps(dependencies, site)::onLinked);
+    queues.stream().filter(queue -> !offsets.containsKey(queue)).forEach(gapsOf(site)::onLinked);
     queues.stream()
         .filter(queue -> !offsets.containsKey(queue))
         .forEach(queue ->
@@ -169,7 +189,6 @@ final class OutboundTopics {
    * the archive has. A queue that appears later is copied from its first message.
    */
   private long startOffset(QueueId queue, boolean newlyLinked) {
-    BlockStorage storage = dependencies.reading().storage();
     return Math.max(
         storage.log().bounds(queue).min(), newlyLinked ? storage.archivedBelow(queue) : 0);
   }
@@ -180,13 +199,13 @@ final class OutboundTopics {
         .filter(it -> it.getValue().active())
         .map(Map.Entry::getKey)
         .sorted()
-        .flatMap(topic -> dependencies.topics().allQueues(topic).stream())
+        .flatMap(topic -> topicManager.allQueues(topic).stream())
         .toList();
   }
 
   private Map<QueueId, Long> offsetsOf(String site) {
     return acknowledged.computeIfAbsent(
-        site, _ -> new ConcurrentHashMap<>(dependencies.offsets().all(groupOf(site))));
+        site, _ -> new ConcurrentHashMap<>(offsetTable.all(groupOf(site))));
   }
 
   long acknowledgedOffset(String site, QueueId queue) {
@@ -195,7 +214,7 @@ final class OutboundTopics {
 
   void acknowledge(String site, QueueId queue, long offset) {
     if (!Objects.equals(offsetsOf(site).put(queue, offset), offset)) {
-      dependencies.offsets().commitAsync(groupOf(site), queue, offset);
+      offsetTable.commitAsync(groupOf(site), queue, offset);
     }
   }
 
@@ -216,10 +235,10 @@ final class OutboundTopics {
   }
 
   private boolean mayDeleteUnread() {
-    if (!dependencies.settings().retention().unreadWhenFull()) {
+    if (!settings.retention().unreadWhenFull()) {
       return false;
     }
-    StorageHealth.State state = dependencies.storage().maintenance().health().state();
+    StorageHealth.State state = storage.maintenance().health().state();
     return state == StorageHealth.State.FULL;
   }
 
@@ -230,15 +249,19 @@ final class OutboundTopics {
   void remove(String site, boolean forget) {
     replace(site, List.of(), Set.of(), false);
     String group = groupOf(site);
-    if (dependencies.groups().contains(group)) {
-      dependencies.topics().delete(TopicNames.retryOf(group));
-      dependencies.groups().remove(group);
+    if (groups.contains(group)) {
+      topicManager.delete(TopicNames.retryOf(group));
+      groups.remove(group);
     }
     if (forget) {
-      dependencies.write(dependencies.deletions(TABLE, site + "@"));
-      new CompactionGaps(dependencies, site).delete();
+      tables.write(tables.deletions(TABLE, site + "@"));
+      gapsOf(site).delete();
       bySite.remove(site);
     }
     acknowledged.remove(site);
+  }
+
+  CompactionGaps gapsOf(String site) {
+    return new CompactionGaps(storage, topicManager, retentionClock, tables, site);
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SourceHistory;
+import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -26,7 +27,8 @@ final class PositionStore {
   private static final String SOURCES_TABLE = "link-sources";
   private static final String POSITIONS_TABLE = "link-positions";
 
-  private final LinkDependencies dependencies;
+  private final MessageWriter messageWriter;
+  private final LinkTables tables;
   private final String key;
   private volatile Snapshot snapshot;
   private boolean uncertain;
@@ -35,8 +37,9 @@ final class PositionStore {
   record Snapshot(
       long version, long sessionId, SourceHistory history, Map<QueueId, LinkPosition> positions) {}
 
-  PositionStore(LinkDependencies dependencies, String site, String sourceBroker) {
-    this.dependencies = dependencies;
+  PositionStore(MessageWriter messageWriter, LinkTables tables, String site, String sourceBroker) {
+    this.messageWriter = messageWriter;
+    this.tables = tables;
     this.key = site + "@" + sourceBroker;
     this.snapshot = load();
   }
@@ -56,18 +59,18 @@ final class PositionStore {
   private Snapshot load() {
     // The session row is read first, so that a write between these reads leaves the snapshot with
     // an obsolete version, and the next write fails its precondition.
-    Optional<TableRow> session = dependencies.row(SESSIONS_TABLE, key);
+    Optional<TableRow> session = tables.row(SESSIONS_TABLE, key);
     Map<QueueId, LinkPosition> positions = new TreeMap<>();
-    for (TableRow row : dependencies.rows(POSITIONS_TABLE, key + "@")) {
-      LinkPosition position = LinkPosition.read(LinkDependencies.valueOf(row));
+    for (TableRow row : tables.rows(POSITIONS_TABLE, key + "@")) {
+      LinkPosition position = LinkPosition.read(LinkTables.valueOf(row));
       positions.put(position.source(), position);
     }
     return new Snapshot(
         session.map(TableRow::version).orElse(Mutation.Require.ABSENT),
-        session.map(it -> LinkDependencies.valueOf(it).int64()).orElse(0L),
-        dependencies
+        session.map(it -> LinkTables.valueOf(it).int64()).orElse(0L),
+        tables
             .row(SOURCES_TABLE, key)
-            .map(it -> SourceHistory.read(LinkDependencies.valueOf(it)))
+            .map(it -> SourceHistory.read(LinkTables.valueOf(it)))
             .orElse(SourceHistory.EMPTY),
         positions);
   }
@@ -85,38 +88,35 @@ final class PositionStore {
     WriteBatch.Builder batch =
         WriteBatch.builder()
             .add(new Mutation.Require(SESSIONS_TABLE, Bytes.utf8(key), before.version()))
-            .add(LinkDependencies.put(SESSIONS_TABLE, key, out -> out.int64(sessionId)))
+            .add(LinkTables.put(SESSIONS_TABLE, key, out -> out.int64(sessionId)))
             .addAll(others);
     if (!history.equals(before.history())) {
-      batch.add(LinkDependencies.put(SOURCES_TABLE, key, history::write));
+      batch.add(LinkTables.put(SOURCES_TABLE, key, history::write));
     }
     Map<QueueId, LinkPosition> positions = new TreeMap<>(before.positions());
     for (LinkPosition position : changed) {
       QueueId queue = position.source();
       if (!position.equals(positions.put(queue, position))) {
         batch.add(
-            LinkDependencies.put(
+            LinkTables.put(
                 POSITIONS_TABLE, key + "@" + queue.topic() + "@" + queue.queue(), position::write));
       }
     }
     uncertain = true;
-    if (!dependencies.sending().messageWriter().writeAndWait(batch.build()).applied()) {
+    if (!messageWriter.writeAndWait(batch.build()).applied()) {
       throw LinkEndpoint.staleSession("an earlier write has changed the positions");
     }
     snapshot =
         new Snapshot(
-            dependencies.row(SESSIONS_TABLE, key).orElseThrow().version(),
-            sessionId,
-            history,
-            positions);
+            tables.row(SESSIONS_TABLE, key).orElseThrow().version(), sessionId, history, positions);
     uncertain = false;
   }
 
   void delete() {
-    List<Mutation> deletions = new ArrayList<>(dependencies.deletions(POSITIONS_TABLE, key + "@"));
+    List<Mutation> deletions = new ArrayList<>(tables.deletions(POSITIONS_TABLE, key + "@"));
     deletions.add(new Mutation.Delete(SOURCES_TABLE, Bytes.utf8(key)));
     deletions.add(new Mutation.Delete(SESSIONS_TABLE, Bytes.utf8(key)));
     uncertain = true;
-    dependencies.write(deletions);
+    tables.write(deletions);
   }
 }

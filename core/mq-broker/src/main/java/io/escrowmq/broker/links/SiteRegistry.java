@@ -3,25 +3,38 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
 
 /** The sites that this broker knows. Thread-safe. */
 final class SiteRegistry {
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
+  private final LinkTables tables;
+  private final BiFunction<String, String, LinkReceiver> newReceiver;
   private final Map<String, LinkedSite> sites = new ConcurrentSkipListMap<>();
 
-  SiteRegistry(LinkDependencies dependencies) {
-    this.dependencies = dependencies;
+  SiteRegistry(
+      Storage storage,
+      TimeSource time,
+      LinkTables tables,
+      BiFunction<String, String, LinkReceiver> newReceiver) {
+    this.storage = storage;
+    this.time = time;
+    this.tables = tables;
+    this.newReceiver = newReceiver;
   }
 
   void load() {
-    dependencies.rows(LinkedSite.TABLE, "").forEach(row -> add(keyOf(row)[0]).load(row));
-    dependencies
+    tables.rows(LinkedSite.TABLE, "").forEach(row -> add(keyOf(row)[0]).load(row));
+    tables
         .rows(PositionStore.SESSIONS_TABLE, "")
         .forEach(row -> add(keyOf(row)[0]).receiver(keyOf(row)[1]));
   }
@@ -46,7 +59,8 @@ final class SiteRegistry {
   }
 
   private LinkedSite add(String name) {
-    return sites.computeIfAbsent(name, _ -> new LinkedSite(dependencies, name));
+    return sites.computeIfAbsent(
+        name, _ -> new LinkedSite(storage, time, tables, newReceiver, name));
   }
 
   Optional<LinkedSite> find(String name) {

@@ -3,10 +3,12 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.OpenRequest;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Storage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +34,15 @@ final class TargetCompaction {
           TopicAttributes.DELETE_RETENTION_MS,
           TopicAttributes.RESERVE_TIME);
 
-  private final LinkDependencies dependencies;
+  private final Storage storage;
+  private final TopicManager topics;
+  private final TargetQueueRules queueRules;
   private volatile List<String> targetsOfCompactedTopics = List.of();
 
-  TargetCompaction(LinkDependencies dependencies) {
-    this.dependencies = dependencies;
+  TargetCompaction(Storage storage, TopicManager topics, TargetQueueRules queueRules) {
+    this.storage = storage;
+    this.topics = topics;
+    this.queueRules = queueRules;
   }
 
   /** Returns the attributes that cross a link. */
@@ -63,11 +69,7 @@ final class TargetCompaction {
     // Misplaced keys are reported even if the source sends nothing.
     settingsByTarget
         .keySet()
-        .forEach(target ->
-            dependencies
-                .topics()
-                .configured(target)
-                .ifPresent(dependencies.queueRules()::choosesByKey));
+        .forEach(target -> topics.configured(target).ifPresent(queueRules::choosesByKey));
     settingsByTarget.values().removeIf(it -> it.stream().allMatch(Map::isEmpty));
     settingsByTarget.forEach((target, settings) -> {
       if (mayAdopt && settings.size() == 1) {
@@ -81,24 +83,22 @@ final class TargetCompaction {
 
   private boolean canBecomeCompacted(TopicConfig topic) {
     return topic.attributes().isEmpty()
-        && dependencies.storage().capabilities().contains(Capability.RETENTION_GUARD)
-        && dependencies.topics().allQueues(topic.name()).stream()
-            .allMatch(it -> dependencies.log().bounds(it).size() == 0);
+        && storage.capabilities().contains(Capability.RETENTION_GUARD)
+        && topics.allQueues(topic.name()).stream()
+            .allMatch(it -> storage.log().bounds(it).size() == 0);
   }
 
   private void adopt(TopicConfig topic, Map<String, String> settings) {
     try {
-      dependencies
-          .topics()
-          .createOrUpdate(
-              new TopicConfig(
-                  topic.name(),
-                  topic.readQueues(),
-                  topic.writeQueues(),
-                  topic.permission(),
-                  topic.systemFlag(),
-                  topic.ordered(),
-                  settingsIn(settings)));
+      topics.createOrUpdate(
+          new TopicConfig(
+              topic.name(),
+              topic.readQueues(),
+              topic.writeQueues(),
+              topic.permission(),
+              topic.systemFlag(),
+              topic.ordered(),
+              settingsIn(settings)));
     } catch (BrokerException e) {
       if (e.code() != ErrorCode.ILLEGAL_OPERATION) {
         throw e;
@@ -120,8 +120,7 @@ final class TargetCompaction {
   }
 
   private Optional<TopicConfig> withDefaultPolicy(String topic) {
-    return dependencies
-        .topics()
+    return topics
         .configured(topic)
         .filter(it ->
             !CleanupPolicy.of(it).isCustom()

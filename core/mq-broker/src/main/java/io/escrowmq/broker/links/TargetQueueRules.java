@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * could then never replace or delete those values. Such copies were stored before compaction was
  * turned on, or by an earlier release. Thread-safe.
  */
-public final class TargetQueueRules {
+final class TargetQueueRules {
   private static final Logger LOG = LoggerFactory.getLogger(TargetQueueRules.class);
 
   /** The oldest copies of each queue show which rule has placed them. */
@@ -40,7 +40,7 @@ public final class TargetQueueRules {
     }
   }
 
-  public TargetQueueRules(MessageLog log, TopicManager topics) {
+  TargetQueueRules(MessageLog log, TopicManager topics) {
     this.log = log;
     this.topics = topics;
   }

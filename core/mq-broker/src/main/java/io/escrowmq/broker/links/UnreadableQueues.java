@@ -1,6 +1,7 @@
 package io.escrowmq.broker.links;
 
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 
 /** The rules for a source queue whose messages cannot be read, while the rest of the store can. */
@@ -12,9 +13,9 @@ final class UnreadableQueues {
 
   /** Rethrows the failure of a read, unless its cause is damage or the archive. */
   static void requireOnlyQueueFailed(
-      LinkDependencies dependencies, QueueId queue, long offset, StorageException failure) {
+      Storage storage, QueueId queue, long offset, StorageException failure) {
     if (!(failure instanceof StorageException.Corrupt)
-        && offset >= dependencies.storage().archive().localStartOffset(queue)) {
+        && offset >= storage.archive().localStartOffset(queue)) {
       throw failure;
     }
   }

@@ -1,11 +1,13 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.pop.PopSnapshot;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupProgress;
@@ -14,6 +16,7 @@ import io.escrowmq.spi.protocol.groups.GroupStatus;
 import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,19 +28,28 @@ import java.util.function.Predicate;
 /** Reports the status of consumer groups, previews their resets, and pauses them. Thread-safe. */
 final class BrokerGroupAdmin implements GroupAdmin {
 
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final TopicManager topicManager;
+  private final DeliveryTracker deliveries;
   private final MembershipService.Registry registry;
   private final PullService pulls;
   private final GroupProgress progress;
   private final Consumer<String> requireChangeable;
 
   BrokerGroupAdmin(
-      ReadContext readContext,
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topicManager,
+      DeliveryTracker deliveries,
       MembershipService.Registry registry,
       PullService pulls,
       GroupProgress progress,
       Consumer<String> requireChangeable) {
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.topicManager = topicManager;
+    this.deliveries = deliveries;
     this.registry = registry;
     this.pulls = pulls;
     this.progress = progress;
@@ -88,7 +100,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   @Override
   public void ensureExists(String group) {
     TopicNames.checkGroup(group);
-    BrokerExceptions.run(() -> registry.table().putIfAbsent(group, readContext.checks().topics()));
+    BrokerExceptions.run(() -> registry.table().putIfAbsent(group, topicManager));
   }
 
   @Override
@@ -102,8 +114,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
             .sum();
     long deadLetters =
         BrokerExceptions.translate(() ->
-            readContext.checks().topics().readQueues(TopicNames.deadLetterOf(group)).stream()
-                .mapToLong(queue -> readContext.log().bounds(queue).size())
+            topicManager.readQueues(TopicNames.deadLetterOf(group)).stream()
+                .mapToLong(queue -> storage.log().bounds(queue).size())
                 .sum());
     return new DeletionEffect(
         deadLetters, status.lag() - unread, unread, registry.consumers().members(group));
@@ -145,9 +157,12 @@ final class BrokerGroupAdmin implements GroupAdmin {
 
   private LagCalculator calculator(Optional<String> group) {
     return new LagCalculator(
-        readContext,
+        storage,
+        time,
+        topicManager,
+        deliveries,
         registry.consumers(),
         pulls.locks(),
-        new PopSnapshot(readContext.storage().tables(), readContext.time(), group));
+        new PopSnapshot(storage.tables(), time, group));
   }
 }

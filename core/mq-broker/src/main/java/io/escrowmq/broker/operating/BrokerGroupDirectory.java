@@ -1,13 +1,15 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.ResendRetention;
+import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.QueueOrder;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.GroupTable;
@@ -29,6 +31,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +56,10 @@ public final class BrokerGroupDirectory implements GroupDirectory {
   private final OffsetTable offsets;
   private final OffsetServices queues;
   private final Escrow escrow;
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final DeliveryTracker deliveries;
+  private final RedeliveryService redelivery;
   private final PullService pulls;
   private final java.util.function.Consumer<String> requireNotStream;
 
@@ -70,7 +76,10 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       OffsetTable offsets,
       OffsetServices queues,
       Escrow escrow,
-      ReadContext readContext,
+      BlockStorage storage,
+      TimeSource time,
+      DeliveryTracker deliveries,
+      RedeliveryService redelivery,
       PullService pulls,
       java.util.function.Consumer<String> requireNotStream) {
     this.registry = registry;
@@ -78,7 +87,10 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     this.offsets = offsets;
     this.queues = queues;
     this.escrow = escrow;
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.deliveries = deliveries;
+    this.redelivery = redelivery;
     this.pulls = pulls;
     this.requireNotStream = requireNotStream;
   }
@@ -129,8 +141,8 @@ public final class BrokerGroupDirectory implements GroupDirectory {
           .forEach(topics::delete);
       topics.delete(TopicNames.deadLetterOf(consumerGroup));
       BrokerExceptions.run(
-          () -> new ResendRetention(readContext.storage(), topics).onGroupDeleted(consumerGroup));
-      readContext.redelivery().sendBacks().forget(consumerGroup);
+          () -> new ResendRetention(storage, topics).onGroupDeleted(consumerGroup));
+      redelivery.sendBacks().forget(consumerGroup);
     }
     if (withOffsets) {
       BrokerExceptions.run(() -> offsets.delete(consumerGroup));
@@ -155,7 +167,10 @@ public final class BrokerGroupDirectory implements GroupDirectory {
   @Override
   public GroupAdmin admin() {
     return new BrokerGroupAdmin(
-        readContext,
+        storage,
+        time,
+        topics,
+        deliveries,
         registry,
         pulls,
         progress(),
@@ -223,7 +238,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
             .findFirst()
             .orElse(0);
       } catch (BrokerException e) {
-        if (offset >= readContext.storage().archive().localStartOffset(queue)) {
+        if (offset >= storage.archive().localStartOffset(queue)) {
           throw e;
         }
         LOG.debug("the store time of offset {} in {} is unknown: {}", offset, queue, e.describe());
@@ -238,7 +253,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);
       BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
-      readContext.redelivery().sendBacks().forget(consumerGroup);
+      redelivery.sendBacks().forget(consumerGroup);
       BrokerExceptions.run(() -> pulls.changes().afterReset(consumerGroup, target));
     }
 

@@ -1,13 +1,15 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.QueueLocks;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.DeliveryTracker.LastRead;
 import io.escrowmq.broker.pop.PopSnapshot;
 import io.escrowmq.broker.pop.PopSnapshot.Backlog;
 import io.escrowmq.broker.pop.PopSnapshot.Unacknowledged;
-import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -16,6 +18,7 @@ import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.protocol.groups.QueueStatus.Blocker;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -45,14 +48,26 @@ final class LagCalculator {
   private static final long OWNER_TIMEOUT_MS = 60_000;
 
   private final Map<QueueId, QueueBounds> bounds = new HashMap<>();
-  private final ReadContext readContext;
+  private final BlockStorage storage;
+  private final TimeSource time;
+  private final TopicManager topicManager;
+  private final DeliveryTracker deliveries;
   private final ConsumerGroups consumers;
   private final QueueLocks locks;
   private final PopSnapshot pops;
 
   LagCalculator(
-      ReadContext readContext, ConsumerGroups consumers, QueueLocks locks, PopSnapshot pops) {
-    this.readContext = readContext;
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topicManager,
+      DeliveryTracker deliveries,
+      ConsumerGroups consumers,
+      QueueLocks locks,
+      PopSnapshot pops) {
+    this.storage = storage;
+    this.time = time;
+    this.topicManager = topicManager;
+    this.deliveries = deliveries;
     this.consumers = consumers;
     this.locks = locks;
     this.pops = pops;
@@ -75,7 +90,7 @@ final class LagCalculator {
     topics.removeIf(wanted.negate());
     List<QueueStatus> statuses = new ArrayList<>();
     for (String topic : topics) {
-      TopicConfig config = readContext.checks().topics().find(topic);
+      TopicConfig config = topicManager.find(topic);
       for (int number = 0; config != null && number < config.readQueues(); number++) {
         QueueId queue = new QueueId(topic, number);
         if (started.contains(topic) || bounds(queue).size() > 0) {
@@ -100,7 +115,7 @@ final class LagCalculator {
   }
 
   QueueBounds bounds(QueueId queue) {
-    return bounds.computeIfAbsent(queue, readContext.log()::bounds);
+    return bounds.computeIfAbsent(queue, storage.log()::bounds);
   }
 
   private long offsetIn(Map<QueueId, Long> offsets, QueueId queue) {
@@ -111,11 +126,11 @@ final class LagCalculator {
       String group, QueueId queue, Map<QueueId, Long> offsets, Map<String, String> clientIds) {
     QueueBounds range = bounds(queue);
     long offset = offsets.getOrDefault(queue, range.min());
-    Optional<LastRead> read = readContext.deliveries().find(group, queue);
+    Optional<LastRead> read = deliveries.find(group, queue);
     if (read.isPresent() || pops.of(group, queue).isPresent()) {
       return statusWithDeliveries(group, queue, offset, read, clientIds);
     }
-    long lag = readContext.storage().countFrom(queue, range, offset);
+    long lag = storage.countFrom(queue, range, offset);
     return new QueueStatus(
         queue,
         range,
@@ -151,7 +166,7 @@ final class LagCalculator {
           read.map(it -> nameOf(it, clientIds)),
           read.filter(LastRead::orderedPop).flatMap(it -> popBlocker(backlog, it)));
     }
-    long nowMs = readContext.time().steadyMs();
+    long nowMs = time.steadyMs();
     Optional<LastRead> pull =
         read.filter(_ -> !consumers.modes().lastPopped(group, queue.topic()))
             .filter(it ->
@@ -175,8 +190,7 @@ final class LagCalculator {
   private Optional<Blocker> popBlocker(Backlog backlog, LastRead read) {
     Map.Entry<Long, Unacknowledged> first = backlog.unacknowledged().firstEntry();
     Unacknowledged message = first.getValue();
-    return message.failures() > 0
-            || readContext.time().steadyMs() - read.readMs() > BLOCKED_AFTER_MS
+    return message.failures() > 0 || time.steadyMs() - read.readMs() > BLOCKED_AFTER_MS
         ? Optional.of(new Blocker(first.getKey(), message.failures()))
         : Optional.empty();
   }
@@ -194,7 +208,7 @@ final class LagCalculator {
         .map(it -> {
           NavigableMap<Long, Unacknowledged> stored =
               new TreeMap<>(it.unacknowledged().tailMap(first));
-          readContext.storage().removeCompacted(queue, stored.navigableKeySet());
+          storage.removeCompacted(queue, stored.navigableKeySet());
           return new Backlog(Math.max(first, it.cursor()), stored);
         })
         .orElseGet(() -> new Backlog(first, Collections.emptyNavigableMap()));
@@ -207,7 +221,7 @@ final class LagCalculator {
   }
 
   private long countFrom(QueueId queue, long offset) {
-    return readContext.storage().countFrom(queue, bounds(queue), offset);
+    return storage.countFrom(queue, bounds(queue), offset);
   }
 
   private static String nameOf(LastRead read, Map<String, String> clientIds) {

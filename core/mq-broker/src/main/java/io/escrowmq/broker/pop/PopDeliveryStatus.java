@@ -1,6 +1,8 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -21,14 +23,14 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
    * offset. Reads the store.
    */
   public static Optional<PopDeliveryStatus> of(
-      ReadContext readContext, String group, QueueId queue, long offset) {
+      Storage storage, TimeSource time, String group, QueueId queue, long offset) {
     PopRows rows = new PopRows(group, queue);
-    OptionalLong cursor = rows.cursor(readContext.storage().tables());
+    OptionalLong cursor = rows.cursor(storage.tables());
     if (cursor.isEmpty() || offset >= cursor.getAsLong()) {
       return Optional.empty();
     }
     return Optional.of(
-        rows.leases(readContext.storage().tables(), readContext.time()).stream()
+        rows.leases(storage.tables(), time).stream()
             .flatMap(lease -> Optional.ofNullable(lease.attempts().get(offset)).stream())
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
@@ -36,11 +38,12 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
   }
 
   /** Returns a snapshot of the offsets that are in flight or undelivered. Reads the store. */
-  public static LongPredicate unacknowledged(ReadContext readContext, String group, QueueId queue) {
+  public static LongPredicate unacknowledged(
+      Storage storage, TimeSource time, String group, QueueId queue) {
     PopRows rows = new PopRows(group, queue);
-    long cursor = rows.cursor(readContext.storage().tables()).orElse(0);
+    long cursor = rows.cursor(storage.tables()).orElse(0);
     Set<Long> leased =
-        rows.leases(readContext.storage().tables(), readContext.time()).stream()
+        rows.leases(storage.tables(), time).stream()
             .flatMap(lease -> lease.attempts().keySet().stream())
             .collect(Collectors.toSet());
     return offset -> offset >= cursor || leased.contains(offset);
@@ -50,7 +53,7 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
    * Returns the group's cursor, or empty if the group has never popped from the queue. Reads the
    * store.
    */
-  public static OptionalLong cursor(ReadContext readContext, String group, QueueId queue) {
-    return new PopRows(group, queue).cursor(readContext.storage().tables());
+  public static OptionalLong cursor(Storage storage, String group, QueueId queue) {
+    return new PopRows(group, queue).cursor(storage.tables());
   }
 }

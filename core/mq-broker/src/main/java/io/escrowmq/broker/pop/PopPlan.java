@@ -83,4 +83,10 @@ final class PopPlan {
   void close() {
     sources.forEach(MessageBatch::close);
   }
+
+  QueuePopResult toResult(PopQueueState state, long now) {
+    long remaining = end - cursor + state.dueCount(now);
+    boolean more = unfinished || removesOnly();
+    return new QueuePopResult(List.copyOf(messages), List.copyOf(sources), remaining, more, full);
+  }
 }

@@ -1,6 +1,12 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.members.DeliveryTracker;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.StartOffsets;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
@@ -8,6 +14,7 @@ import io.escrowmq.spi.protocol.PopServices.Changed;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,25 +42,52 @@ final class PopQueue {
 
   private final String group;
   private final QueueId queue;
-  private final PopQueues.Dependencies dependencies;
-  private final ReadContext readContext;
-  private final PopRows rows;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final OffsetTable offsets;
+  private final ReadChecks checks;
+  private final DeliveryTracker deliveryTracker;
+  private final PopWaiters waiters;
+  private final PopCounters counters;
   private final QueueReader reader;
   private final GroupCommitExecutor executor;
   private final Round round;
   private volatile DrainedHint drainedHint = DrainedHint.NOT_DRAINED;
   private volatile long failingUntilMs = Long.MIN_VALUE;
 
-  PopQueue(String group, QueueId queue, PopQueues.Dependencies dependencies) {
+  PopQueue(
+      String group,
+      QueueId queue,
+      QueueReader reader,
+      BrokerSettings settings,
+      Storage storage,
+      BrokerRuntime runtime,
+      OffsetTable offsets,
+      ReadChecks checks,
+      StartOffsets startOffsets,
+      DeliveryTracker deliveryTracker,
+      PopWaiters waiters,
+      PopCounters counters) {
     this.group = group;
     this.queue = queue;
-    this.dependencies = dependencies;
-    this.readContext = dependencies.readContext();
-    this.rows = new PopRows(group, queue);
-    this.reader =
-        new QueueReader(group, queue, readContext, dependencies.settings().limits().maxPullBytes());
-    this.round = new Round(new PopStateWriter(group, queue, rows, readContext.storage()));
-    this.executor = new GroupCommitExecutor(readContext.runtime().workers(), round);
+    this.settings = settings;
+    this.storage = storage;
+    this.runtime = runtime;
+    this.offsets = offsets;
+    this.checks = checks;
+    this.deliveryTracker = deliveryTracker;
+    this.waiters = waiters;
+    this.counters = counters;
+    PopRows rows = new PopRows(group, queue);
+    this.reader = reader;
+    PopStateWriter writer = new PopStateWriter(group, queue, rows, storage);
+    this.round =
+        new Round(
+            writer,
+            new PopStateLoader(
+                group, queue, rows, storage, runtime.time(), offsets, startOffsets, writer));
+    this.executor = new GroupCommitExecutor(runtime.workers(), round);
   }
 
   /** Whether this is the group's queue of {@link ResentMessages} for a topic. */
@@ -68,19 +102,19 @@ final class PopQueue {
   boolean isDrained() {
     DrainedHint known = drainedHint;
     return !known.equals(DrainedHint.NOT_DRAINED)
-        && known.isValid(readContext.log().bounds(queue).max(), readContext.steadyMs());
+        && known.isValid(storage.log().bounds(queue).max(), runtime.time().steadyMs());
   }
 
   void recordRead(boolean failed) {
-    failingUntilMs = failed ? readContext.steadyMs() + FAILURE_BACKOFF_MS : Long.MIN_VALUE;
+    failingUntilMs = failed ? runtime.time().steadyMs() + FAILURE_BACKOFF_MS : Long.MIN_VALUE;
   }
 
   void recordConsumer(PopRequest request) {
-    readContext.deliveries().popped(request, queue);
+    deliveryTracker.popped(request, queue);
   }
 
   boolean hasFailedRecently() {
-    return readContext.steadyMs() < failingUntilMs;
+    return runtime.time().steadyMs() < failingUntilMs;
   }
 
   /**
@@ -114,14 +148,14 @@ final class PopQueue {
     private boolean expiryCheckFailed;
     private int reportedInFlight;
 
-    private Round(PopStateWriter writer) {
+    private Round(PopStateWriter writer, PopStateLoader loader) {
       this.writer = writer;
-      this.loader = new PopStateLoader(group, queue, rows, readContext, writer);
+      this.loader = loader;
     }
 
     QueuePopResult pop(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
-      long now = readContext.steadyMs();
+      long now = runtime.time().steadyMs();
       ordered |= request.ordered();
       counts.requiresDurability |= request.ordered();
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
@@ -146,17 +180,17 @@ final class PopQueue {
         counts.poppedBytes += plan.messages.stream().mapToLong(Message::size).sum();
         counts.redelivered += plan.redeliveries();
       }
-      return toResult(state, plan, now);
+      return plan.toResult(state, now);
     }
 
     /** Returns the messages that a pop would deliver, without leasing them. */
     QueuePopResult peek(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
-      long now = readContext.steadyMs();
+      long now = runtime.time().steadyMs();
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      return toResult(state, reader.plan(state, request, now), now);
+      return reader.plan(state, request, now).toResult(state, now);
     }
 
     /**
@@ -165,42 +199,18 @@ final class PopQueue {
      */
     QueuePopResult checkAvailable(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
-      long now = readContext.steadyMs();
+      long now = runtime.time().steadyMs();
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
       long remaining = state.dueCount(now);
       if (remaining == 0) {
         remaining =
-            request.filter().matchesAll() ? countUnread(state) : countMatching(state, request, now);
+            request.filter().matchesAll()
+                ? reader.countUnread(state)
+                : reader.countMatching(state, request, now);
       }
       return new QueuePopResult(List.of(), List.of(), remaining, false, false);
-    }
-
-    private long countUnread(PopQueueState state) {
-      long end = readContext.log().bounds(queue).max();
-      return Math.max(0, end - state.cursor());
-    }
-
-    /**
-     * Counts matching messages without advancing the cursor. A scan that stops early without a
-     * match returns 1, so that the consumer pops; only a pop moves the cursor past the non-matching
-     * messages.
-     */
-    private long countMatching(PopQueueState state, QueuePopRequest request, long now) {
-      PopPlan plan = reader.plan(state, request, now);
-      try {
-        return plan.messages.size() + (plan.unfinished ? 1L : 0L);
-      } finally {
-        plan.close();
-      }
-    }
-
-    private QueuePopResult toResult(PopQueueState state, PopPlan plan, long now) {
-      long remaining = plan.end - plan.cursor + state.dueCount(now);
-      boolean unfinished = plan.unfinished || plan.removesOnly();
-      return new QueuePopResult(
-          List.copyOf(plan.messages), List.copyOf(plan.sources), remaining, unfinished, plan.full);
     }
 
     /** Acknowledges the deliveries, all of which must belong to this queue. */
@@ -220,7 +230,7 @@ final class PopQueue {
       counts.acknowledged += outcomes.size() - stale;
       if (state != null) {
         wakeWaiters |= full;
-        wakeWaiters |= ordered && !state.blocks("", readContext.steadyMs());
+        wakeWaiters |= ordered && !state.blocks("", runtime.time().steadyMs());
       }
       return outcomes;
     }
@@ -242,7 +252,7 @@ final class PopQueue {
                   idOf(delivery),
                   id,
                   visibleAtMs,
-                  readContext.steadyMs() + lease.invisibleMs(),
+                  runtime.time().steadyMs() + lease.invisibleMs(),
                   result);
       wakeWaiters |= outcome == Delivery.Outcome.DONE && lease.invisibleMs() == 0;
       return new Changed(
@@ -259,7 +269,7 @@ final class PopQueue {
     private PopLease leaseFromRetryPolicy(
         @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
       int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
-      long delayMs = readContext.checks().groups().retryPolicy(group).delayMs(attempts).orElse(0);
+      long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(0);
       return new PopLease(
           requested.popTimeMs(),
           Math.min(delayMs, PopService.MAX_INVISIBLE_MS),
@@ -277,8 +287,8 @@ final class PopQueue {
         return Collections.nCopies(deliveries.size(), Delivery.Outcome.UNKNOWN);
       }
       wakeWaiters |= invisibleMs == 0;
-      long visibleAtMs = readContext.time().nowMs() + invisibleMs;
-      long endsAtMs = readContext.steadyMs() + invisibleMs;
+      long visibleAtMs = runtime.time().nowMs() + invisibleMs;
+      long endsAtMs = runtime.time().steadyMs() + invisibleMs;
       return deliveries.stream()
           .map(it -> state.hold(it.offset(), idOf(it), visibleAtMs, endsAtMs))
           .toList();
@@ -286,7 +296,7 @@ final class PopQueue {
 
     boolean isLastAttempt(Delivery delivery) {
       PopQueueState state = loadedOrNull();
-      return state != null && state.attemptOf(delivery.offset()) >= readContext.maxRetries(group);
+      return state != null && state.attemptOf(delivery.offset()) >= checks.maxRetries(group);
     }
 
     /** Moves the message to the dead-letter topic. */
@@ -299,7 +309,7 @@ final class PopQueue {
       Delivery.Outcome outcome = state.checkLease(delivery.offset(), idOf(delivery));
       if (outcome == Delivery.Outcome.DONE && state.isInFlight(delivery.offset())) {
         apply(state, reader.deadLetterOnRequest(state, delivery.offset(), failure));
-        wakeWaiters |= ordered && !state.blocks("", readContext.steadyMs());
+        wakeWaiters |= ordered && !state.blocks("", runtime.time().steadyMs());
       }
       return outcome;
     }
@@ -311,7 +321,7 @@ final class PopQueue {
       }
       // Make OffsetTable flush its pending offset first. This class writes the same row directly,
       // and a later flush would overwrite that write.
-      OptionalLong newest = readContext.offsets().findFlushed(group, queue);
+      OptionalLong newest = offsets.findFlushed(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {
         LOG.info(
@@ -349,7 +359,7 @@ final class PopQueue {
 
     private boolean writeLazily() {
       lazyWriteScheduled = false;
-      writer.setWriteNow(loadedState != null && !dependencies.closed().getAsBoolean());
+      writer.setWriteNow(loadedState != null && !waiters.closed());
       return true;
     }
 
@@ -359,7 +369,7 @@ final class PopQueue {
         expireLeases();
         expiryCheckFailed = false;
       } catch (RuntimeException e) {
-        dependencies.counters().errors.increment();
+        counters.errors.increment();
         if (!expiryCheckFailed) {
           LOG.warn("cannot expire the leases of group {} in queue {}; retrying", group, queue, e);
         }
@@ -369,11 +379,11 @@ final class PopQueue {
     }
 
     private void expireLeases() {
-      PopQueueState state = dependencies.closed().getAsBoolean() ? null : loadedOrNull();
+      PopQueueState state = waiters.closed() ? null : loadedOrNull();
       if (state == null) {
         return;
       }
-      long now = readContext.steadyMs();
+      long now = runtime.time().steadyMs();
       apply(state, reader.exhausted(state, state.due(now, MAX_EXPIRED_PER_TICK)));
       wakeWaiters |= state.dueCount(now) > 0;
       state.markNotified(now);
@@ -413,7 +423,7 @@ final class PopQueue {
     @Override
     public void write() {
       writeChanges();
-      drainedHint = DrainedHint.of(loadedState, readContext.steadyMs());
+      drainedHint = DrainedHint.of(loadedState, runtime.time().steadyMs());
     }
 
     private void writeChanges() {
@@ -430,7 +440,7 @@ final class PopQueue {
 
     @Override
     public void onWriteFailed() {
-      dependencies.counters().errors.increment();
+      counters.errors.increment();
       counts = new RoundCounts();
       loadedState = null;
       drainedHint = DrainedHint.NOT_DRAINED;
@@ -439,21 +449,21 @@ final class PopQueue {
 
     @Override
     public void onCompleted() {
-      counts.addTo(dependencies.counters());
+      counts.addTo(counters);
       if (counts.popped > 0) {
-        readContext.recordDelivery(group, queue.topic(), counts.popped, counts.poppedBytes);
+        checks.recordDelivery(group, queue.topic(), counts.popped, counts.poppedBytes);
       }
       counts = new RoundCounts();
       PopQueueState state = loadedState;
       int size = state == null ? 0 : state.size();
-      dependencies.counters().inFlight.add(size - reportedInFlight);
+      counters.inFlight.add(size - reportedInFlight);
       reportedInFlight = size;
-      if (state != null && !dependencies.closed().getAsBoolean()) {
+      if (state != null && !waiters.closed()) {
         scheduleExpiryCheck(state);
       }
       if (wakeWaiters) {
         wakeWaiters = false;
-        dependencies.available().accept(group, queue);
+        waiters.wake(group, queue);
       }
     }
 
@@ -463,19 +473,16 @@ final class PopQueue {
         expiryCheckAtMs = next.getAsLong();
         // After a failure the same lease is still due, so an immediate check would spin.
         long minDelayMs = expiryCheckFailed ? EXPIRY_RETRY_DELAY_MS : 0;
-        long leftMs = Math.max(minDelayMs, expiryCheckAtMs - readContext.steadyMs());
-        readContext
-            .runtime()
-            .scheduler()
-            .after(leftMs, () -> executor.submit(this::processExpiredLeases));
+        long leftMs = Math.max(minDelayMs, expiryCheckAtMs - runtime.time().steadyMs());
+        runtime.scheduler().after(leftMs, () -> executor.submit(this::processExpiredLeases));
       }
     }
 
     private void scheduleLazyWrite() {
       if (!lazyWriteScheduled) {
         lazyWriteScheduled = true;
-        long afterMs = dependencies.settings().timings().offsetFlush().toMillis();
-        readContext.runtime().scheduler().after(afterMs, () -> executor.submit(this::writeLazily));
+        long afterMs = settings.timings().offsetFlush().toMillis();
+        runtime.scheduler().after(afterMs, () -> executor.submit(this::writeLazily));
       }
     }
   }

@@ -1,7 +1,13 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.members.DeliveryTracker;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.StartOffsets;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
@@ -10,8 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 
 /**
  * Holds a {@link PopQueue} for every group and queue requested since startup. Each takes a few
@@ -21,29 +25,65 @@ final class PopQueues {
 
   private record Key(String group, QueueId queue) {}
 
-  private final Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final OffsetTable offsetTable;
+  private final ReadChecks checks;
+  private final StartOffsets startOffsets;
+  private final DeliveryTracker deliveries;
+  private final RedeliveryService redelivery;
+  private final PopWaiters waiters;
+  private final PopCounters counters;
   private final Map<Key, PopQueue> queues = new ConcurrentHashMap<>();
 
-  /**
-   * The components that the queues share.
-   *
-   * @param available called when a queue may have messages for a group; does not block
-   * @param closed true once another server may own the store; timers then do nothing
-   */
-  record Dependencies(
-      ReadContext readContext,
+  PopQueues(
       BrokerSettings settings,
-      PopCounters counters,
-      BiConsumer<String, QueueId> available,
-      BooleanSupplier closed) {}
-
-  PopQueues(Dependencies dependencies) {
-    this.dependencies = dependencies;
+      Storage storage,
+      BrokerRuntime runtime,
+      OffsetTable offsetTable,
+      ReadChecks checks,
+      StartOffsets startOffsets,
+      DeliveryTracker deliveries,
+      RedeliveryService redelivery,
+      PopWaiters waiters,
+      PopCounters counters) {
+    this.settings = settings;
+    this.storage = storage;
+    this.runtime = runtime;
+    this.offsetTable = offsetTable;
+    this.checks = checks;
+    this.startOffsets = startOffsets;
+    this.deliveries = deliveries;
+    this.redelivery = redelivery;
+    this.waiters = waiters;
+    this.counters = counters;
   }
 
   PopQueue of(String group, QueueId queue) {
     return queues.computeIfAbsent(
-        new Key(group, queue), _ -> new PopQueue(group, queue, dependencies));
+        new Key(group, queue),
+        _ ->
+            new PopQueue(
+                group,
+                queue,
+                new QueueReader(
+                    group,
+                    queue,
+                    storage,
+                    runtime.time(),
+                    checks,
+                    redelivery,
+                    settings.limits().maxPullBytes()),
+                settings,
+                storage,
+                runtime,
+                offsetTable,
+                checks,
+                startOffsets,
+                deliveries,
+                waiters,
+                counters));
   }
 
   void onOffsetChanged(String group, QueueId queue, long offset) {
@@ -56,7 +96,7 @@ final class PopQueues {
   }
 
   boolean isPaused(String group) {
-    return dependencies.readContext().isPaused(group);
+    return checks.isPaused(group);
   }
 
   void reset(String group, Map<QueueId, Long> offsets) {
@@ -73,7 +113,6 @@ final class PopQueues {
       }
     });
     CompletableFuture.allOf(unloaded.toArray(CompletableFuture[]::new)).join();
-    Storage storage = dependencies.readContext().storage();
     StoreWrites.inChunks(storage, PopRows.deletionsOf(storage.tables(), group));
   }
 }

@@ -1,12 +1,19 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.members.ConsumeModeTracker;
+import io.escrowmq.broker.members.DeliveryTracker;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.pop.PendingPop.Kind;
 import io.escrowmq.broker.pop.PendingPop.Progress;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DeliverySpans;
+import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -17,8 +24,10 @@ import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.RequestModes;
+import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,7 +66,10 @@ public final class PopService implements PopServices, PopLeases {
   /** The maximum lease duration. Bounds how long a failed consumer can block an ordered group. */
   static final long MAX_INVISIBLE_MS = Duration.ofHours(12).toMillis();
 
-  private final ReadContext readContext;
+  private final BrokerRuntime runtime;
+  private final ReadChecks checks;
+  private final FilterCompiler filters;
+  private final StartOffsets startOffsets;
   private final BrokerSettings settings;
   private final RequestModes modes;
   private final ConsumeModeTracker modesInUse;
@@ -72,23 +84,40 @@ public final class PopService implements PopServices, PopLeases {
    *     broker
    */
   public PopService(
-      ReadContext readContext,
+      Storage storage,
+      BrokerRuntime runtime,
+      OffsetTable offsetTable,
+      ReadChecks checks,
+      FilterCompiler filters,
+      StartOffsets startOffsets,
+      DeliveryTracker deliveryTracker,
+      RedeliveryService redelivery,
       BrokerSettings settings,
       RequestModes modes,
       ConsumeModeTracker modesInUse,
       int firstGeneration) {
     this.modesInUse = modesInUse;
-    this.readContext = readContext;
+    this.runtime = runtime;
+    this.checks = checks;
+    this.filters = filters;
+    this.startOffsets = startOffsets;
     this.settings = settings;
     this.modes = modes;
-    this.order = new QueueOrder(readContext.checks());
+    this.order = new QueueOrder(checks);
     this.generations = new AtomicInteger(firstGeneration);
-    this.waiters =
-        new PopWaiters(readContext.runtime(), settings.limits().maxWaitingPulls(), this::resume);
+    this.waiters = new PopWaiters(runtime, settings.limits().maxWaitingPulls(), this::resume);
     this.queues =
         new PopQueues(
-            new PopQueues.Dependencies(
-                readContext, settings, counters, waiters::wake, waiters::closed));
+            settings,
+            storage,
+            runtime,
+            offsetTable,
+            checks,
+            startOffsets,
+            deliveryTracker,
+            redelivery,
+            waiters,
+            counters);
   }
 
   /** Wakes requests that wait for messages in the queue. Does not block. */
@@ -98,7 +127,7 @@ public final class PopService implements PopServices, PopLeases {
 
   public Set<QueueId> watchedQueues() {
     Set<QueueId> all = new HashSet<>();
-    waiters.watchedTopics().forEach(it -> all.addAll(readContext.checks().topics().readQueues(it)));
+    waiters.watchedTopics().forEach(it -> all.addAll(checks.topics().readQueues(it)));
     return all;
   }
 
@@ -137,7 +166,7 @@ public final class PopService implements PopServices, PopLeases {
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return translated(() -> {
-      readContext.checks().throttle().admit(request.consumerGroup(), readContext.checks().groups());
+      checks.throttle().admit(request.consumerGroup(), checks.groups());
       return start(request, Kind.POP);
     });
   }
@@ -294,28 +323,28 @@ public final class PopService implements PopServices, PopLeases {
   }
 
   private Delivery asStored(String group, Delivery seen) {
-    return ResentMessages.asStored(readContext.checks().topics(), group, seen);
+    return ResentMessages.asStored(checks.topics(), group, seen);
   }
 
   private boolean isKnownQueue(String group, Delivery delivery) {
     QueueId queue = delivery.queue();
-    return queue.queue() < readContext.settleableQueues(group, queue.topic());
+    return queue.queue() < checks.settleableQueues(group, queue.topic());
   }
 
   private CompletionStage<PopAnswer> start(PopRequest request, Kind kind) {
-    int readQueues = readContext.readQueues(request.consumerGroup(), request.topic());
+    int readQueues = checks.readQueues(request.consumerGroup(), request.topic());
     check(request, readQueues);
     if (kind == Kind.POP) {
       modesInUse.record(request.consumerGroup(), request.topic(), ConsumeModeTracker.Mode.POP);
     }
-    if (readContext.isPaused(request.consumerGroup())) {
+    if (checks.isPaused(request.consumerGroup())) {
       // A new group must not miss the messages that arrive during its pause.
-      readContext.startOffsets().start(request.consumerGroup(), request.topic(), request.fromEnd());
+      startOffsets.start(request.consumerGroup(), request.topic(), request.fromEnd());
     }
-    MessageFilter filter = readContext.filter(request.topic(), request.subscription());
+    MessageFilter filter = filterOf(request.topic(), request.subscription());
     long maxWaitMs = kind == Kind.PEEK ? 0 : settings.timings().maxSuspend().toMillis();
     long waitMs = Math.clamp(request.waitMs(), 0, maxWaitMs);
-    long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(waitMs);
     PendingPop pop = new PendingPop(request, filter, kind, deadline);
     scanQueues(pop);
     return pop.answer();
@@ -369,10 +398,9 @@ public final class PopService implements PopServices, PopLeases {
   private void scanQueues(PendingPop pop) {
     PopRequest request = pop.request;
     long seen = waiters.events(request.topic());
-    int readQueues = readContext.readQueues(request.consumerGroup(), request.topic());
+    int readQueues = checks.readQueues(request.consumerGroup(), request.topic());
     Optional<QueueId> resent =
-        ResentMessages.queueOf(
-            readContext.checks().topics(), request.consumerGroup(), request.topic());
+        ResentMessages.queueOf(checks.topics(), request.consumerGroup(), request.topic());
     scan(
         pop,
         seen,
@@ -399,8 +427,7 @@ public final class PopService implements PopServices, PopLeases {
     Progress progress = queueScan.progress();
     if (queueScan.hasFound()) {
       if (pop.kind == Kind.POP) {
-        DeliverySpans.record(
-            readContext.runtime(), pop.request.consumerGroup(), progress.messages, 0);
+        DeliverySpans.record(runtime, pop.request.consumerGroup(), progress.messages, 0);
       }
       pop.end(Status.FOUND);
       // A pop by priority may not have reached the queue that woke it.
@@ -409,15 +436,14 @@ public final class PopService implements PopServices, PopLeases {
       }
       return;
     }
-    if (pop.remainingNanos(readContext.time()) <= 0) {
+    if (pop.remainingNanos(runtime.time()) <= 0) {
       pop.end(Status.NOTHING_NEW);
     } else if (progress.unfinished) {
-      readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
+      runtime.workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
     } else {
       switch (waiters.park(pop, seenEvents)) {
         case PARKED -> {}
-        case RESCAN ->
-            readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
+        case RESCAN -> runtime.workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
         case FULL -> pop.end(Status.TOO_MANY_WAITING);
       }
     }
@@ -428,7 +454,7 @@ public final class PopService implements PopServices, PopLeases {
     if (generation == RESERVED_GENERATION) {
       generation = generations.getAndIncrement() & Integer.MAX_VALUE;
     }
-    return new PopLease(readContext.time().nowMs(), invisibleMs, generation);
+    return new PopLease(runtime.time().nowMs(), invisibleMs, generation);
   }
 
   private static <T> CompletionStage<T> translated(Supplier<CompletionStage<T>> call) {
@@ -437,5 +463,15 @@ public final class PopService implements PopServices, PopLeases {
 
   private static BrokerException invalid(String message, String remedy) {
     return new BrokerException(ErrorCode.INVALID_PARAMETER, message, remedy);
+  }
+
+  /**
+   * Returns the subscription's filter, or a filter that matches all messages if there is no
+   * subscription.
+   */
+  private MessageFilter filterOf(String topic, Optional<Subscription> subscription) {
+    return filters.of(
+        subscription.orElseGet(
+            () -> new Subscription(topic, Subscription.TAG, Subscription.ALL, 0)));
   }
 }

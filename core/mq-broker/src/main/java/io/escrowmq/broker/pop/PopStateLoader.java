@@ -1,7 +1,10 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -11,25 +14,38 @@ final class PopStateLoader {
   private final String group;
   private final QueueId queue;
   private final PopRows rows;
-  private final ReadContext readContext;
+  private final Storage storage;
+  private final TimeSource time;
+  private final OffsetTable offsets;
+  private final StartOffsets startOffsets;
   private final PopStateWriter writer;
 
   PopStateLoader(
-      String group, QueueId queue, PopRows rows, ReadContext readContext, PopStateWriter writer) {
+      String group,
+      QueueId queue,
+      PopRows rows,
+      Storage storage,
+      TimeSource time,
+      OffsetTable offsets,
+      StartOffsets startOffsets,
+      PopStateWriter writer) {
     this.group = group;
     this.queue = queue;
     this.rows = rows;
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.offsets = offsets;
+    this.startOffsets = startOffsets;
     this.writer = writer;
   }
 
   /** Creates the state for the group's first pop from the queue. */
   PopQueueState create(boolean fromEnd) {
-    readContext.startOffsets().start(group, queue.topic(), fromEnd);
-    OptionalLong offset = readContext.offsets().findFlushed(group, queue);
+    startOffsets.start(group, queue.topic(), fromEnd);
+    OptionalLong offset = offsets.findFlushed(group, queue);
     PopQueueState fresh =
         new PopQueueState(
-            offset.isPresent() ? offset.getAsLong() : readContext.log().bounds(queue).min());
+            offset.isPresent() ? offset.getAsLong() : storage.log().bounds(queue).min());
     writer.setWrittenPosition(-1, offset.orElse(-1));
     // Write immediately, so that a group's start offset does not depend on when its first message
     // arrives.
@@ -39,16 +55,14 @@ final class PopStateLoader {
 
   /** Returns the stored state, or null if the group has never popped from the queue. */
   @Nullable PopQueueState restore() {
-    Storage storage = readContext.storage();
     OptionalLong cursor = rows.cursor(storage.tables());
     if (cursor.isEmpty()) {
       return null;
     }
     PopQueueState restored =
-        PopQueueState.restored(
-            cursor.getAsLong(), rows.leases(storage.tables(), readContext.time()));
+        PopQueueState.restored(cursor.getAsLong(), rows.leases(storage.tables(), time));
     writer.setWrittenPosition(cursor.getAsLong(), restored.committed());
-    OptionalLong offset = readContext.offsets().findFlushed(group, queue);
+    OptionalLong offset = offsets.findFlushed(group, queue);
     // The POP rows and the group's offset are written together, so a difference means that the
     // offset was reset in the meantime.
     if (offset.isPresent() && offset.getAsLong() != restored.committed()) {

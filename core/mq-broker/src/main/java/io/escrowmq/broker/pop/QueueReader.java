@@ -2,6 +2,8 @@ package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
@@ -10,7 +12,9 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,13 +46,26 @@ final class QueueReader {
 
   private final String group;
   private final QueueId queue;
-  private final ReadContext readContext;
+  private final Storage storage;
+  private final TimeSource time;
+  private final ReadChecks checks;
+  private final RedeliveryService redelivery;
   private final int maxBytes;
 
-  QueueReader(String group, QueueId queue, ReadContext readContext, int maxBytes) {
+  QueueReader(
+      String group,
+      QueueId queue,
+      Storage storage,
+      TimeSource time,
+      ReadChecks checks,
+      RedeliveryService redelivery,
+      int maxBytes) {
     this.group = group;
     this.queue = queue;
-    this.readContext = readContext;
+    this.storage = storage;
+    this.time = time;
+    this.checks = checks;
+    this.redelivery = redelivery;
     this.maxBytes = maxBytes;
   }
 
@@ -60,8 +77,8 @@ final class QueueReader {
   PopPlan plan(PopQueueState state, QueuePopRequest request, long nowMs) {
     PopPlan plan = read(state, request, nowMs);
     // The bounds are checked last, because retention may run during the read.
-    if (!readContext.stopsAtDeletedMessages(group, queue.topic())
-        || state.committed() >= readContext.log().bounds(queue).min()) {
+    if (!checks.stopsAtDeletedMessages(group, queue.topic())
+        || state.committed() >= storage.log().bounds(queue).min()) {
       return plan;
     }
     plan.close();
@@ -77,7 +94,7 @@ final class QueueReader {
     try {
       List<RedeliveryCandidate> candidates =
           request.ordered() ? state.inOrder(nowMs, request.max()) : state.due(nowMs, request.max());
-      readRedeliveries(plan, candidates, readContext.maxRetries(group), request.ordered());
+      readRedeliveries(plan, candidates, checks.maxRetries(group), request.ordered());
       int room = Math.min(request.max() - plan.messages.size(), MAX_IN_FLIGHT - state.size());
       // A retried ordered request receives the same messages as before, and no additional ones.
       boolean repeats = request.ordered() && state.hasUnexpiredLease(nowMs);
@@ -87,7 +104,7 @@ final class QueueReader {
         readNew(plan, request.filter(), room);
         plan.unfinished = plan.messages.isEmpty() && plan.cursor < plan.end;
       } else {
-        plan.end = Math.max(plan.cursor, readContext.log().bounds(queue).max());
+        plan.end = Math.max(plan.cursor, storage.log().bounds(queue).max());
       }
       completed = true;
       return plan;
@@ -103,7 +120,7 @@ final class QueueReader {
    * messages are unchanged.
    */
   PopPlan exhausted(PopQueueState state, List<RedeliveryCandidate> due) {
-    int maxRetries = readContext.maxRetries(group);
+    int maxRetries = checks.maxRetries(group);
     PopPlan plan = new PopPlan(state.cursor());
     try {
       readRedeliveries(
@@ -145,7 +162,7 @@ final class QueueReader {
       int to = endOfContiguousRange(sorted, from);
       int room = Math.max(1, maxBytes - bytes);
       MessageBatch batch =
-          readContext.log().read(queue, sorted.get(from).offset(), new ReadLimits(to - from, room));
+          storage.log().read(queue, sorted.get(from).offset(), new ReadLimits(to - from, room));
       plan.sources.add(batch);
       if (batch.messages().isEmpty()) {
         plan.lost.add(sorted.get(from).offset());
@@ -205,7 +222,7 @@ final class QueueReader {
     if (!plan.deadLetters.isEmpty() && bytes > MAX_DEAD_LETTER_BYTES) {
       return false;
     }
-    if (readContext.storage().maintenance().health().state() == StorageHealth.State.FULL) {
+    if (storage.maintenance().health().state() == StorageHealth.State.FULL) {
       // The dead letter is postponed, because a full store would reject the whole batch, including
       // the request's other changes.
       return false;
@@ -213,7 +230,7 @@ final class QueueReader {
     try {
       Message last = message.withReconsumeTimes(message.reconsumeTimes() + attempt - 1);
       plan.deadLetters.put(
-          message.queueOffset(), readContext.redelivery().deadLetterOf(group, last, plan.failure));
+          message.queueOffset(), redelivery.deadLetterOf(group, last, plan.failure));
       return true;
     } catch (BrokerException e) {
       LOG.warn(
@@ -228,12 +245,11 @@ final class QueueReader {
   }
 
   private void readNew(PopPlan plan, MessageFilter filter, int room) {
-    long stopNanos = readContext.time().nanos() + MAX_SCAN_NANOS;
+    long stopNanos = time.nanos() + MAX_SCAN_NANOS;
     int left = room;
     for (int reads = 0; left > 0 && (reads == 0 || mayContinue(reads, stopNanos)); reads++) {
       int wanted = filter.matchesAll() ? left : FILTERED_READ_MESSAGES;
-      MessageBatch batch =
-          readContext.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
+      MessageBatch batch = storage.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
       plan.sources.add(batch);
       QueueBounds bounds = batch.bounds();
       plan.end = Math.max(bounds.max(), plan.cursor);
@@ -255,7 +271,7 @@ final class QueueReader {
   }
 
   private boolean mayContinue(int reads, long stopNanos) {
-    return reads < MAX_READS && readContext.time().nanos() - stopNanos < 0;
+    return reads < MAX_READS && time.nanos() - stopNanos < 0;
   }
 
   private void applyFilter(PopPlan plan, MessageFilter filter, List<Message> messages, int room) {
@@ -271,6 +287,25 @@ final class QueueReader {
         left--;
       }
       plan.cursor = message.queueOffset() + 1;
+    }
+  }
+
+  long countUnread(PopQueueState state) {
+    long end = storage.log().bounds(queue).max();
+    return Math.max(0, end - state.cursor());
+  }
+
+  /**
+   * Counts matching messages without advancing the cursor. A scan that stops early without a match
+   * returns 1, so that the consumer pops; only a pop moves the cursor past the non-matching
+   * messages.
+   */
+  long countMatching(PopQueueState state, QueuePopRequest request, long now) {
+    PopPlan plan = plan(state, request, now);
+    try {
+      return plan.messages.size() + (plan.unfinished ? 1L : 0L);
+    } finally {
+      plan.close();
     }
   }
 }

@@ -10,12 +10,18 @@ import java.util.List;
  * Measures the size of a range of a queue by reading its messages, because engines do not track the
  * sizes of queues. The {@link SizeSpan}s of earlier measurements are reused. Blocks; stateless.
  */
-record QueueSizeMeter(MessageLog log) {
+final class QueueSizeMeter {
 
   private static final long MIN_SPAN_BYTES = 256 * 1024;
 
   /** A queue has about this many spans, and at most twice as many. */
   private static final int TARGET_SPANS = 1024;
+
+  private final MessageLog log;
+
+  QueueSizeMeter(MessageLog log) {
+    this.log = log;
+  }
 
   /**
    * Returns the spans of a range. Reuses the {@code known} spans that lie entirely within the

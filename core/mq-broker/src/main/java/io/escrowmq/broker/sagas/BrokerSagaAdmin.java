@@ -1,6 +1,9 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.saga.coordinator.OperatorActions;
 import io.escrowmq.saga.coordinator.SagaDigests;
@@ -16,6 +19,7 @@ import io.escrowmq.spi.protocol.sagas.SagaWish;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.tx.OperatorDecisions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -40,7 +44,11 @@ final class BrokerSagaAdmin implements SagaDesk {
   private static final int MAX_SCANNED = 2_000;
 
   private final SagaEngine engine;
-  private final SagaEngine.Dependencies dependencies;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final BrokerAdmissionControl admissionControl;
+  private final SagaMessageEncoder messageEncoder;
+  private final StoredAuditLog audit;
   private final OperatorDecisions.FourEyes fourEyes;
 
   /**
@@ -51,10 +59,18 @@ final class BrokerSagaAdmin implements SagaDesk {
    */
   BrokerSagaAdmin(
       SagaEngine engine,
-      SagaEngine.Dependencies dependencies,
+      Storage storage,
+      BrokerRuntime runtime,
+      BrokerAdmissionControl admissionControl,
+      SagaMessageEncoder messageEncoder,
+      StoredAuditLog audit,
       OperatorDecisions.FourEyes fourEyes) {
     this.engine = engine;
-    this.dependencies = dependencies;
+    this.storage = storage;
+    this.runtime = runtime;
+    this.admissionControl = admissionControl;
+    this.messageEncoder = messageEncoder;
+    this.audit = audit;
     this.fourEyes = fourEyes;
   }
 
@@ -125,10 +141,8 @@ final class BrokerSagaAdmin implements SagaDesk {
   @Override
   public Optional<SagaDetails> find(String id) {
     return ID.matcher(id).matches()
-        ? BrokerExceptions.translate(() ->
-            tables()
-                .saga(id)
-                .map(it -> it.details(tables(), dependencies.runtime().time().nowMs())))
+        ? BrokerExceptions.translate(
+            () -> tables().saga(id).map(it -> it.details(tables(), runtime.time().nowMs())))
         : Optional.empty();
   }
 
@@ -181,26 +195,23 @@ final class BrokerSagaAdmin implements SagaDesk {
     after.put(
         "status", verdict instanceof Verdict.Applied(SagaStatus status) ? status : saga.status());
     Author author = Author.of(operator, Author.current().from(), reason);
-    return dependencies
-        .audit()
-        .record(
-            author,
-            verdict instanceof Verdict.Proposed ? "saga.propose" : "saga.steer",
-            saga.id(),
-            Map.of("status", saga.status()),
-            after);
+    return audit.record(
+        author,
+        verdict instanceof Verdict.Proposed ? "saga.propose" : "saga.steer",
+        saga.id(),
+        Map.of("status", saga.status()),
+        after);
   }
 
   @Override
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
-    return SagaChecks.topicsOf(TOPIC, body, systemFlag, dependencies.messageEncoder().topics());
+    return SagaChecks.topicsOf(TOPIC, body, systemFlag, messageEncoder.topics());
   }
 
   @Override
   public Optional<String> commandTopicOf(Message reply) {
-    return BrokerExceptions.translate(() ->
-        SagaReplies.commandTopicOf(
-            reply, dependencies.messageEncoder().topics(), dependencies.storage().tables()));
+    return BrokerExceptions.translate(
+        () -> SagaReplies.commandTopicOf(reply, messageEncoder.topics(), storage.tables()));
   }
 
   @Override
@@ -210,18 +221,20 @@ final class BrokerSagaAdmin implements SagaDesk {
 
   @Override
   public Optional<Report> report(String saga, String key, Duration wait) {
-    return BrokerExceptions.translate(
-        () -> new SagaResultService(engine, dependencies).report(saga, key, wait));
+    return BrokerExceptions.translate(() ->
+        new SagaResultService(engine, storage, admissionControl, audit).report(saga, key, wait));
   }
 
   @Override
   public Cancellation cancel(String saga, String key, String reason) {
     return BrokerExceptions.translate(
-        () -> new SagaResultService(engine, dependencies).cancel(saga, key, reason),
+        () ->
+            new SagaResultService(engine, storage, admissionControl, audit)
+                .cancel(saga, key, reason),
         "See docs/saga-results.md.");
   }
 
   private SagaTables tables() {
-    return new SagaTables(dependencies.storage().tables());
+    return new SagaTables(storage.tables());
   }
 }

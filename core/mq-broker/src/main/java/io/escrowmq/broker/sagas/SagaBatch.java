@@ -1,5 +1,8 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.saga.coordinator.PayloadStore;
 import io.escrowmq.saga.coordinator.SagaInstance;
@@ -11,6 +14,7 @@ import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.ArrayList;
@@ -51,7 +55,11 @@ final class SagaBatch implements PayloadStore {
   final SagaTime time;
 
   private final SagaClock clock;
-  private final SagaEngine.Dependencies dependencies;
+  private final Storage storage;
+  private final BrokerAdmissionControl admissionControl;
+  private final SagaMessageEncoder messageEncoder;
+  private final StoredAuditLog audit;
+  private final BrokerCounters counters;
   private final SagaCache cache;
   private final SagaMetrics metrics;
   private final List<Mutation> mutations = new ArrayList<>();
@@ -80,8 +88,19 @@ final class SagaBatch implements PayloadStore {
   }
 
   SagaBatch(
-      SagaEngine.Dependencies dependencies, SagaCache cache, SagaMetrics metrics, SagaClock clock) {
-    this.dependencies = dependencies;
+      Storage storage,
+      BrokerAdmissionControl admissionControl,
+      SagaMessageEncoder messageEncoder,
+      StoredAuditLog audit,
+      BrokerCounters counters,
+      SagaCache cache,
+      SagaMetrics metrics,
+      SagaClock clock) {
+    this.storage = storage;
+    this.admissionControl = admissionControl;
+    this.messageEncoder = messageEncoder;
+    this.audit = audit;
+    this.counters = counters;
     this.clock = clock;
     this.time = clock.now();
     this.cache = cache;
@@ -119,11 +138,11 @@ final class SagaBatch implements PayloadStore {
           add(new Mutation.Put(SagaTables.PAYLOADS, Bytes.utf8(key), value));
         });
     for (SagaMessages.OutgoingMessage message : effects.messages()) {
-      Mutation.Append append = dependencies.messageEncoder().append(message);
+      Mutation.Append append = messageEncoder.append(message);
       int size = append.message().size();
       bytes += size;
       add(append);
-      afterCommit.add(() -> dependencies.counters().sent(message.topic(), 1, size));
+      afterCommit.add(() -> counters.sent(message.topic(), 1, size));
     }
     if (effects.timerAtMs() != SagaInstance.NEVER) {
       afterCommit.add(
@@ -143,13 +162,11 @@ final class SagaBatch implements PayloadStore {
 
   private void conflict(SagaEntry saga, String conflict) {
     add(
-        dependencies
-            .audit()
-            .record(
-                "saga.conflict",
-                saga.id(),
-                Map.of(),
-                Map.of("saga", saga.saga(), "key", saga.key(), "conflict", conflict)));
+        audit.record(
+            "saga.conflict",
+            saga.id(),
+            Map.of(),
+            Map.of("saga", saga.saga(), "key", saga.key(), "conflict", conflict)));
     afterCommit.add(() -> {
       metrics.conflicts.increment();
       LOG.warn("saga {} ({}) has a conflict: {}", saga.id(), saga.saga(), conflict);
@@ -195,8 +212,7 @@ final class SagaBatch implements PayloadStore {
     add(SagaTables.put(progress));
     WriteBatch batch = new WriteBatch(mutations, Optional.of(Durability.DURABLE));
     WriteReceipt receipt =
-        BrokerExceptions.await(
-            dependencies.admissionControl().track(() -> dependencies.storage().write(batch)));
+        BrokerExceptions.await(admissionControl.track(() -> storage.write(batch)));
     clock.written(time.timerMs(), receipt.storeTimeMs());
     metrics.progress = progress;
     afterCommit.forEach(Runnable::run);

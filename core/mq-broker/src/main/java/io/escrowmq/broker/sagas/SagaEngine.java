@@ -54,7 +54,12 @@ public final class SagaEngine implements AutoCloseable {
   private static final long POLL_INTERVAL_MS = 250;
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Dependencies dependencies;
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final BrokerAdmissionControl admissionControl;
+  private final SagaMessageEncoder messageEncoder;
+  private final StoredAuditLog audit;
+  private final BrokerCounters counters;
   private final SagaTables tables;
   private final SagaCache cache;
   private final SagaClock clock;
@@ -83,20 +88,22 @@ public final class SagaEngine implements AutoCloseable {
   private volatile boolean failing;
   private volatile boolean closed;
 
-  /** The components that the engine uses. */
-  public record Dependencies(
+  public SagaEngine(
       Storage storage,
       BrokerRuntime runtime,
       BrokerAdmissionControl admissionControl,
       SagaMessageEncoder messageEncoder,
       StoredAuditLog audit,
-      BrokerCounters counters) {}
-
-  public SagaEngine(Dependencies dependencies) {
-    this.dependencies = dependencies;
-    this.tables = new SagaTables(dependencies.storage().tables());
+      BrokerCounters counters) {
+    this.storage = storage;
+    this.runtime = runtime;
+    this.admissionControl = admissionControl;
+    this.messageEncoder = messageEncoder;
+    this.audit = audit;
+    this.counters = counters;
+    this.tables = new SagaTables(storage.tables());
     this.cache = new SagaCache(tables);
-    this.clock = new SagaClock(dependencies.runtime().time());
+    this.clock = new SagaClock(runtime.time());
   }
 
   /** Resumes from the progress in the store. Blocks to read one row. */
@@ -105,7 +112,7 @@ public final class SagaEngine implements AutoCloseable {
       metrics.progress = tables.progress();
       clock.start(metrics.progress.timerMs());
       startPolling();
-    } else if (!dependencies.messageEncoder().topics().isSagaTopic(SagaDesk.TOPIC)) {
+    } else if (!messageEncoder.topics().isSagaTopic(SagaDesk.TOPIC)) {
       LOG.warn(
           "sagas are disabled because an application topic is named {}: move its messages"
               + " to another topic, and delete it",
@@ -119,11 +126,12 @@ public final class SagaEngine implements AutoCloseable {
    * @param fourEyes the rule for approval by two operators, which is the same as for transactions
    */
   public SagaDesk admin(OperatorDecisions.FourEyes fourEyes) {
-    return new BrokerSagaAdmin(this, dependencies, fourEyes);
+    return new BrokerSagaAdmin(
+        this, storage, runtime, admissionControl, messageEncoder, audit, fourEyes);
   }
 
   boolean isUsed() {
-    TopicManager topicManager = dependencies.messageEncoder().topics();
+    TopicManager topicManager = messageEncoder.topics();
     return topicManager.find(SagaDesk.TOPIC) != null && topicManager.isSagaTopic(SagaDesk.TOPIC);
   }
 
@@ -155,8 +163,7 @@ public final class SagaEngine implements AutoCloseable {
 
   private void schedulePoll() {
     var _ =
-        dependencies
-            .runtime()
+        runtime
             .scheduler()
             .after(
                 POLL_INTERVAL_MS,
@@ -172,7 +179,7 @@ public final class SagaEngine implements AutoCloseable {
 
   private void wake() {
     if (!closed && wakes.getAndIncrement() == 0) {
-      dependencies.runtime().workers().execute(this::run);
+      runtime.workers().execute(this::run);
     }
   }
 
@@ -197,7 +204,7 @@ public final class SagaEngine implements AutoCloseable {
         LOG.info("saga processing has resumed");
       }
     } catch (RuntimeException e) {
-      dependencies.counters().backgroundErrors.increment();
+      counters.backgroundErrors.increment();
       if (!failing && !closed) {
         BrokerExceptions.logRetry(LOG, "processing sagas", e);
       }
@@ -214,11 +221,13 @@ public final class SagaEngine implements AutoCloseable {
     lock();
     boolean known = false;
     try {
-      dependencies.admissionControl().checkOpen();
+      admissionControl.checkOpen();
       if (secret == null) {
         load();
       }
-      SagaBatch batch = new SagaBatch(dependencies, cache, metrics, clock);
+      SagaBatch batch =
+          new SagaBatch(
+              storage, admissionControl, messageEncoder, audit, counters, cache, metrics, clock);
       boolean filled = filling.test(batch);
       if (filled) {
         batch.write();
@@ -259,7 +268,7 @@ public final class SagaEngine implements AutoCloseable {
    * for it, because an earlier batch with an unknown outcome may still be in flight.
    */
   private void load() {
-    long storeMs = StoreWrites.atomic(dependencies.storage(), SagaTables.barrier()).storeTimeMs();
+    long storeMs = StoreWrites.atomic(storage, SagaTables.barrier()).storeTimeMs();
     cache.clear();
     metrics.progress = tables.progress();
     clock.start(metrics.progress.timerMs());
@@ -274,10 +283,8 @@ public final class SagaEngine implements AutoCloseable {
   private boolean fill(SagaBatch batch) {
     long from = metrics.progress.offset();
     SagaEventProcessor processor =
-        new SagaEventProcessor(
-            batch, Objects.requireNonNull(secret), metrics, dependencies.audit());
-    try (MessageBatch events =
-        dependencies.storage().log().read(SagaTables.EVENTS, from, EVENT_READ_LIMITS)) {
+        new SagaEventProcessor(batch, Objects.requireNonNull(secret), metrics, audit);
+    try (MessageBatch events = storage.log().read(SagaTables.EVENTS, from, EVENT_READ_LIMITS)) {
       if (from < events.bounds().min()) {
         processor.skipLost(from, events.bounds().min());
         return true;
@@ -312,7 +319,7 @@ public final class SagaEngine implements AutoCloseable {
    * see the effects. Blocks.
    */
   void catchUp() {
-    long until = dependencies.storage().log().bounds(SagaTables.EVENTS).max();
+    long until = storage.log().bounds(SagaTables.EVENTS).max();
     for (int batches = 0; metrics.progress.offset() < until; batches++) {
       if (batches == MAX_CATCH_UP_BATCHES) {
         throw new BrokerException(
@@ -378,15 +385,15 @@ public final class SagaEngine implements AutoCloseable {
   public void addTo(Map<String, Long> statistics) {
     metrics.addTo(statistics);
     try {
-      metrics.addWaiting(statistics, dependencies.storage(), isUsed(), nowMs());
+      metrics.addWaiting(statistics, storage, isUsed(), nowMs());
     } catch (StorageException e) {
       // The failure is only counted, because the store's health check reports the cause.
-      dependencies.counters().backgroundErrors.increment();
+      counters.backgroundErrors.increment();
     }
   }
 
   private long nowMs() {
-    return dependencies.runtime().time().nowMs();
+    return runtime.time().nowMs();
   }
 
   @Override

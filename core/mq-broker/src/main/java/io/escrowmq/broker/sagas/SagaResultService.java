@@ -1,5 +1,7 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.saga.coordinator.SagaCancellation;
 import io.escrowmq.saga.coordinator.SagaDigests;
 import io.escrowmq.saga.coordinator.SagaInstance;
@@ -8,6 +10,7 @@ import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk.Cancellation;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -19,16 +22,24 @@ final class SagaResultService {
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
   private final SagaEngine engine;
-  private final SagaEngine.Dependencies dependencies;
+  private final Storage storage;
+  private final BrokerAdmissionControl admissionControl;
+  private final StoredAuditLog audit;
 
-  SagaResultService(SagaEngine engine, SagaEngine.Dependencies dependencies) {
+  SagaResultService(
+      SagaEngine engine,
+      Storage storage,
+      BrokerAdmissionControl admissionControl,
+      StoredAuditLog audit) {
     this.engine = engine;
-    this.dependencies = dependencies;
+    this.storage = storage;
+    this.admissionControl = admissionControl;
+    this.audit = audit;
   }
 
   /** Implements {@link SagaDesk#report}. */
   Optional<SagaDesk.Report> report(String saga, String key, Duration wait) {
-    dependencies.admissionControl().checkOpen();
+    admissionControl.checkOpen();
     SagaTables tables = tables();
     String id = SagaDigests.sagaId(tables.secret(), saga, key);
     if (wait.isPositive()) {
@@ -39,7 +50,7 @@ final class SagaResultService {
         }
         waiter.await(wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT);
       }
-      dependencies.admissionControl().checkOpen();
+      admissionControl.checkOpen();
     } else if (engine.isUsed()) {
       engine.catchUp();
     }
@@ -75,20 +86,18 @@ final class SagaResultService {
           batch.add(cancelled.effects());
           Author caller = Author.current();
           batch.add(
-              dependencies
-                  .audit()
-                  .record(
-                      Author.of(caller.user(), caller.from(), reason),
-                      "saga.cancel",
-                      id,
-                      Map.of("status", before),
-                      Map.of("saga", saga, "key", key, "status", sagaInstance.status())));
+              audit.record(
+                  Author.of(caller.user(), caller.from(), reason),
+                  "saga.cancel",
+                  id,
+                  Map.of("status", before),
+                  Map.of("saga", saga, "key", key, "status", sagaInstance.status())));
           return true;
         });
     return Objects.requireNonNull(result.get());
   }
 
   private SagaTables tables() {
-    return new SagaTables(dependencies.storage().tables());
+    return new SagaTables(storage.tables());
   }
 }

@@ -22,11 +22,19 @@ import java.util.concurrent.CompletableFuture;
  * are submitted without waiting for each other, so that they share syncs. The audit record is
  * durable before the first write, so no message is stored unaudited.
  */
-record ManualSender(SendServices sending, AuditLog audit) {
+final class ManualSender {
 
   /** The errors after which a write may have taken effect. */
   private static final Set<ErrorCode> UNKNOWN_OUTCOMES =
       Set.of(ErrorCode.STORE_UNAVAILABLE, ErrorCode.NOT_SERVING, ErrorCode.INTERNAL);
+
+  private final SendServices sending;
+  private final AuditLog audit;
+
+  ManualSender(SendServices sending, AuditLog audit) {
+    this.sending = sending;
+    this.audit = audit;
+  }
 
   Result sendEach(List<SendRequest> requests, List<SendKey> keys) {
     SendKey firstKey = keys.getFirst();

@@ -19,14 +19,14 @@ import java.util.function.Function;
  * The entry point of multi-message transactions. Validates and encodes the messages that are added,
  * and forwards all requests to the coordinator. Non-blocking.
  */
-final class MultiMessageTxService implements JointServices {
+public final class MultiMessageTxService implements JointServices {
 
   private final MultiMessageCoordinator transactions;
   private final MessageAdmission admission;
   private final BrokerAdmissionControl admissionControl;
   private final BrokerCounters counters;
 
-  MultiMessageTxService(
+  public MultiMessageTxService(
       MultiMessageCoordinator transactions,
       MessageAdmission admission,
       BrokerAdmissionControl admissionControl,

@@ -1,9 +1,13 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@link MessageAdmission} would change no message, and otherwise as single messages. Runs on the
  * caller's thread. Thread-safe, non-blocking.
  */
-final class RecordBatchSender {
+public final class RecordBatchSender {
 
   /**
    * The maximum number of record batches in one request. Even if each has 256 entries that must be
@@ -44,13 +48,28 @@ final class RecordBatchSender {
    */
   private static final int MAX_PAYLOADS = WriteBatch.MAX_MUTATIONS / RecordBatch.MAX_ENTRIES;
 
-  private final SendService.Dependencies dependencies;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final MessageWriter messageWriter;
+  private final SendDeduplicator deduplicator;
+  private final BrokerCounters counters;
   private final MessageAdmission admission;
   private final int maxMessageBytes;
 
-  RecordBatchSender(SendService.Dependencies dependencies, int maxMessageBytes) {
-    this.dependencies = dependencies;
-    this.admission = dependencies.admission();
+  public RecordBatchSender(
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      MessageAdmission admission,
+      MessageWriter messageWriter,
+      SendDeduplicator deduplicator,
+      BrokerCounters counters,
+      int maxMessageBytes) {
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.messageWriter = messageWriter;
+    this.deduplicator = deduplicator;
+    this.counters = counters;
+    this.admission = admission;
     this.maxMessageBytes = maxMessageBytes;
   }
 
@@ -62,7 +81,7 @@ final class RecordBatchSender {
     }
     try {
       // Chooses the queue before the payloads are copied, because each envelope names its queue.
-      TopicConfig topic = dependencies.topics().find(request.topic());
+      TopicConfig topic = topics.find(request.topic());
       SendRequest routed =
           topic == null || selectsByEntry(topic)
               ? request
@@ -105,9 +124,7 @@ final class RecordBatchSender {
             first.envelope().bornTimeMs(),
             isCopy,
             () -> BrokerExceptions.translateStage(() -> route(shared, batches, id)));
-    return dependencies
-        .admissionControl()
-        .track(() -> dependencies.deduplicator().send(write, repeated));
+    return admissionControl.track(() -> deduplicator.send(write, repeated));
   }
 
   private static String firstId(RecordBatch batch) {
@@ -138,7 +155,7 @@ final class RecordBatchSender {
 
   private CompletionStage<SendReceipt> route(
       SendRequest shared, List<RecordBatch> batches, String firstId) {
-    TopicConfig topic = dependencies.topics().find(shared.topic());
+    TopicConfig topic = topics.find(shared.topic());
     if (topic != null) {
       return store(shared, topic, batches, firstId);
     }
@@ -191,7 +208,7 @@ final class RecordBatchSender {
     if (!selectsByEntry(topic)) {
       return requested;
     }
-    QueueSelector selector = dependencies.topics().queueSelector();
+    QueueSelector selector = topics.queueSelector();
     int[] queues =
         propertiesOfEntries.get().stream()
             .flatMapToInt(it -> selector.select(topic, it, shared.queue()).stream())
@@ -255,7 +272,7 @@ final class RecordBatchSender {
     SendRequest shared = request.envelope();
     checkTopic(shared.topic());
     checkSize(request);
-    TopicConfig topic = dependencies.topics().find(shared.topic());
+    TopicConfig topic = topics.find(shared.topic());
     if (topic != null) {
       return store(request, topic);
     }
@@ -353,44 +370,38 @@ final class RecordBatchSender {
       size += record.size();
     }
     long bytes = size;
-    return dependencies
-        .messageWriter()
-        .write(
-            new WriteBatch(appends, Optional.empty()),
-            bytes,
-            receipt -> {
-              List<Long> positions = new ArrayList<>();
-              int messages = 0;
-              for (int i = 0; i < counts.length; i++) {
-                messages += counts[i];
-                for (int entry = 0;
-                    entry < counts[i] && (allPositions || positions.isEmpty());
-                    entry++) {
-                  positions.add(receipt.outcome(i).position() + entry);
-                }
-              }
-              dependencies.counters().sent(queue.topic(), messages, bytes);
-              return new SendReceipt(
-                  queue.queue(),
-                  receipt.outcome(0).queueOffset(),
-                  positions,
-                  firstId,
-                  Optional.empty());
-            });
+    return messageWriter.write(
+        new WriteBatch(appends, Optional.empty()),
+        bytes,
+        receipt -> {
+          List<Long> positions = new ArrayList<>();
+          int messages = 0;
+          for (int i = 0; i < counts.length; i++) {
+            messages += counts[i];
+            for (int entry = 0;
+                entry < counts[i] && (allPositions || positions.isEmpty());
+                entry++) {
+              positions.add(receipt.outcome(i).position() + entry);
+            }
+          }
+          counters.sent(queue.topic(), messages, bytes);
+          return new SendReceipt(
+              queue.queue(),
+              receipt.outcome(0).queueOffset(),
+              positions,
+              firstId,
+              Optional.empty());
+        });
   }
 
   boolean supportsRecordBatches() {
-    return dependencies
-        .messageWriter()
-        .storage()
-        .capabilities()
-        .contains(Capability.RECORD_BATCHES);
+    return messageWriter.storage().capabilities().contains(Capability.RECORD_BATCHES);
   }
 
   private void checkTopic(String topic) {
-    dependencies.admissionControl().checkOpen();
+    admissionControl.checkOpen();
     SendOrigin.BATCH.checkTopic(topic);
-    if (dependencies.topics().isSagaTopic(topic)) {
+    if (topics.isSagaTopic(topic)) {
       throw SendOrigin.illegalBatch("a batch cannot be sent to the topic " + topic);
     }
   }

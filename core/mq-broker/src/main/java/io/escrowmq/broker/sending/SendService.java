@@ -4,14 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.RecallHandle;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
-import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.runtime.MessageWriter;
-import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.broker.topics.GroupTable;
-import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -22,17 +15,8 @@ import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageProperties;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.tx.MultiMessageCoordinator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -50,44 +34,49 @@ public final class SendService implements SendServices {
    */
   private static final int UNIQUE_KEY_NUMBER = -1;
 
-  private final Dependencies dependencies;
-  private final MessageAdmission admission;
-  private final BrokerSettings settings;
-  private final JointServices joint;
+  private final SingleMessageSender singles;
   private final RecordBatchSender batches;
+  private final JointServices joint;
+  private final MessageAdmission admission;
+  private final BrokerAdmissionControl admissionControl;
+  private final DelayedMessageWriter delayed;
+  private final IdempotentMessageWriter keyed;
+  private final SendDeduplicator deduplicator;
+  private final TransactionService transactions;
+  private final RedeliveryService redelivery;
+  private final ReplyForwarder replies;
+  private final StoredAuditLog audit;
 
   public SendService(
-      Dependencies dependencies, BrokerSettings settings, MultiMessageCoordinator joint) {
-    this.dependencies = dependencies;
-    this.admission = dependencies.admission();
-    this.settings = settings;
-    this.batches = new RecordBatchSender(dependencies, settings.limits().maxMessageBytes());
-    this.joint =
-        new MultiMessageTxService(
-            joint, admission, dependencies.admissionControl(), dependencies.counters());
-  }
-
-  /** The components of the send path. */
-  public record Dependencies(
-      BrokerAdmissionControl admissionControl,
-      TopicManager topics,
-      GroupTable groups,
-      MessageWriter messageWriter,
+      SingleMessageSender singles,
+      RecordBatchSender batches,
+      JointServices joint,
       MessageAdmission admission,
-      IdGenerator ids,
+      BrokerAdmissionControl admissionControl,
       DelayedMessageWriter delayed,
-      DelayedMessageCanceller canceller,
       IdempotentMessageWriter keyed,
       SendDeduplicator deduplicator,
       TransactionService transactions,
       RedeliveryService redelivery,
       ReplyForwarder replies,
-      StoredAuditLog audit,
-      BrokerCounters counters) {}
+      StoredAuditLog audit) {
+    this.singles = singles;
+    this.batches = batches;
+    this.joint = joint;
+    this.admission = admission;
+    this.admissionControl = admissionControl;
+    this.delayed = delayed;
+    this.keyed = keyed;
+    this.deduplicator = deduplicator;
+    this.transactions = transactions;
+    this.redelivery = redelivery;
+    this.replies = replies;
+    this.audit = audit;
+  }
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
-    return BrokerExceptions.translateStage(() -> send(request, Optional.empty()));
+    return singles.send(request);
   }
 
   /**
@@ -100,11 +89,11 @@ public final class SendService implements SendServices {
     if (!batches.supportsRecordBatches()) {
       return this::send;
     }
-    AppendGroup group = new AppendGroup(dependencies.messageWriter(), dependencies.counters());
+    AppendGroup group = singles.newGroup();
     return new SendPipeline() {
       @Override
       public CompletionStage<SendReceipt> send(SendRequest request) {
-        return BrokerExceptions.translateStage(() -> sendInGroup(request, group));
+        return BrokerExceptions.translateStage(() -> singles.sendInGroup(request, group));
       }
 
       @Override
@@ -114,37 +103,9 @@ public final class SendService implements SendServices {
     };
   }
 
-  /**
-   * Adds a plain message to the {@code AppendGroup}. For any other message, flushes the collected
-   * messages first to keep the order, and then writes the message separately.
-   */
-  private CompletionStage<SendReceipt> sendInGroup(SendRequest request, AppendGroup group) {
-    dependencies.admissionControl().checkOpen();
-    TopicConfig topic = dependencies.topics().find(request.topic());
-    if (topic == null || TopicNames.isRetry(topic.name())) {
-      group.flush();
-      return send(request);
-    }
-    AdmittedMessage admitted = admission.admit(request, topic, SendOrigin.CLIENT);
-    if (admitted.scan().isTransactional() || admitted.scan().hasDelay()) {
-      group.flush();
-      return store(admitted, Optional.empty());
-    }
-    return group.add(admitted.queue(), admitted.encode(), admitted.uniqueKey());
-  }
-
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return BrokerExceptions.translateStage(() -> {
-      SendRequest named = withUniqueKey(request);
-      String key =
-          MessageProperties.find(named.propertiesText(), MessageProperties.UNIQUE_KEY).orElse("");
-      Map<String, ?> details = Map.of("key", key, "bytes", request.body().remaining());
-      return send(
-          named,
-          Optional.of(
-              dependencies.audit().record("message.send", request.topic(), Map.of(), details)));
-    });
+    return singles.sendByHand(request);
   }
 
   @Override
@@ -152,39 +113,15 @@ public final class SendService implements SendServices {
     return new ManualSends.Keyed() {
       @Override
       public Result sendEach(List<SendRequest> requests, List<SendKey> keys) {
-        dependencies.admissionControl().checkOpen();
-        return new ManualSender(SendService.this, dependencies.audit()).sendEach(requests, keys);
+        admissionControl.checkOpen();
+        return new ManualSender(SendService.this, audit).sendEach(requests, keys);
       }
     };
   }
 
-  /** Ensures that the request has a unique key, which links the audit record to the message. */
-  private SendRequest withUniqueKey(SendRequest request) {
-    String text = request.propertiesText();
-    if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isPresent()) {
-      return request;
-    }
-    String named =
-        MessageProperties.append(
-            text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
-    return request.toBuilder().contents(named, request.body()).build();
-  }
-
-  /**
-   * Sends a message.
-   *
-   * @param record the audit record to write with the message if an operator sends it
-   */
-  private CompletionStage<SendReceipt> send(SendRequest request, Optional<Mutation> record) {
-    return admission.withTopic(
-        request, SendOrigin.CLIENT, (valid, topic) -> route(valid, topic, record));
-  }
-
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return dependencies
-        .admissionControl()
-        .serve(() -> dependencies.keyed().send(request, key, SendOrigin.KEYED));
+    return admissionControl.serve(() -> keyed.send(request, key, SendOrigin.KEYED));
   }
 
   @Override
@@ -204,7 +141,7 @@ public final class SendService implements SendServices {
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
     return BrokerExceptions.translateStage(() -> {
-      dependencies.admissionControl().checkOpen();
+      admissionControl.checkOpen();
       admission.checkSize(request);
       PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
       String key = SendDeduplicator.requireKey(scan.uniqueKey);
@@ -218,9 +155,7 @@ public final class SendService implements SendServices {
             sendOnce(request, new SendKey("", key, UNIQUE_KEY_NUMBER))
                 .thenApply(SentOnce::receiptOrRefusal));
       }
-      return dependencies
-          .admissionControl()
-          .track(() -> dependencies.deduplicator().send(request, key, repeated, this::send));
+      return admissionControl.track(() -> deduplicator.send(request, key, repeated, this::send));
     });
   }
 
@@ -231,105 +166,40 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
-    return dependencies.admissionControl().serve(() -> dependencies.redelivery().sendBack(request));
+    return admissionControl.serve(() -> redelivery.sendBack(request));
   }
 
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
     return BrokerExceptions.translateStage(() -> {
-      dependencies.admissionControl().checkOpen();
+      admissionControl.checkOpen();
       admission.checkSize(request);
-      return dependencies.replies().forward(request);
+      return replies.forward(request);
     });
   }
 
   @Override
   public CompletionStage<String> recall(String topic, String recallHandle) {
-    return dependencies
-        .admissionControl()
-        .serve(() -> {
-          RecallHandle handle = RecallHandle.decode(recallHandle);
-          if (!handle.topic().equals(topic)) {
-            throw new BrokerException(
-                ErrorCode.ILLEGAL_OPERATION,
-                "the recall handle is for topic " + handle.topic() + ", not " + topic,
-                "Recall with the topic that the message was sent to.");
-          }
-          return dependencies.delayed().recall(handle);
-        });
+    return admissionControl.serve(() -> {
+      RecallHandle handle = RecallHandle.decode(recallHandle);
+      if (!handle.topic().equals(topic)) {
+        throw new BrokerException(
+            ErrorCode.ILLEGAL_OPERATION,
+            "the recall handle is for topic " + handle.topic() + ", not " + topic,
+            "Recall with the topic that the message was sent to.");
+      }
+      return delayed.recall(handle);
+    });
   }
 
   @Override
   public TransactionServices transactions() {
-    return dependencies.transactions();
+    return transactions;
   }
 
   @Deprecated
   @Override
   public JointServices joint() {
     return joint;
-  }
-
-  private CompletionStage<SendReceipt> route(
-      SendRequest request, TopicConfig topic, Optional<Mutation> record) {
-    QueueId queue = admission.queueFor(request, topic);
-    if (TopicNames.isRetry(topic.name()) && dependencies.redelivery().isLastAttempt(request)) {
-      admission.checkSize(request);
-      return dependencies.redelivery().deadLetter(request);
-    }
-    return store(admission.admit(request, topic, queue, SendOrigin.CLIENT), record);
-  }
-
-  private CompletionStage<SendReceipt> store(AdmittedMessage admitted, Optional<Mutation> record) {
-    QueueId queue = admitted.queue();
-    if (admitted.scan().isTransactional()
-        && !TopicNames.isRetry(queue.topic())
-        && !TopicNames.isDeadLetter(queue.topic())) {
-      int sizeBytes = admitted.request().body().remaining();
-      return dependencies
-          .transactions()
-          .prepare(admitted)
-          .thenApply(receipt -> {
-            dependencies.counters().sent(queue.topic(), 1, sizeBytes);
-            return receipt;
-          });
-    }
-    if (DelayedMessageCanceller.isCancellation(admitted.request(), admitted.scan())) {
-      return dependencies.canceller().cancelTarget(admitted, record);
-    }
-    Message message = admitted.encode();
-    return admitted.isDelayed()
-        ? hold(queue, message, admitted.uniqueKey(), admitted.deliverAtMs(), record)
-        : append(queue, message, admitted.uniqueKey(), record);
-  }
-
-  private CompletionStage<SendReceipt> append(
-      QueueId queue, Message message, String key, Optional<Mutation> record) {
-    int size = message.size();
-    Mutation append = new Mutation.Append(queue, message);
-    return dependencies
-        .messageWriter()
-        .write(
-            record.isPresent() ? WriteBatch.of(append, record.get()) : WriteBatch.of(append),
-            size,
-            receipt -> {
-              dependencies.counters().sent(queue.topic(), 1, size);
-              return SendReceipts.of(queue.queue(), receipt.outcome(0), key);
-            });
-  }
-
-  private CompletionStage<SendReceipt> hold(
-      QueueId queue, Message message, String key, long deliverAtMs, Optional<Mutation> record) {
-    int size = message.size();
-    return BrokerExceptions.unwrapped(
-        dependencies
-            .delayed()
-            .hold(message, key, deliverAtMs, record)
-            .thenApply(id -> {
-              dependencies.counters().sent(queue.topic(), 1, size);
-              RecallHandle handle =
-                  new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key);
-              return SendReceipts.ofHeld(queue.queue(), id, key, handle.encode());
-            }));
   }
 }

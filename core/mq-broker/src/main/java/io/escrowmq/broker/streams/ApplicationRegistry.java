@@ -1,11 +1,19 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
@@ -13,6 +21,8 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Open;
@@ -38,21 +48,54 @@ final class ApplicationRegistry {
    */
   private static final int REVISIONS_PER_MS = 1_000;
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final ReadChecks checks;
+  private final MessageAdmission admission;
+  private final GroupServices membership;
+  private final StreamTables tables;
+  private final InputQueues inputQueues;
+  private final StoredAuditLog audit;
   private final Map<String, ApplicationState> known = new ConcurrentSkipListMap<>();
 
   /** Loads the applications. Blocks. */
-  ApplicationRegistry(StreamEngine.Dependencies dependencies) {
-    this.dependencies = dependencies;
-    for (ApplicationRow row : dependencies.tables().applications()) {
-      dependencies.tables().tasks(row.name()).forEach(add(row)::stored);
+  ApplicationRegistry(
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      OffsetTable offsets,
+      ReadChecks checks,
+      MessageAdmission admission,
+      GroupServices membership,
+      StreamTables tables,
+      InputQueues inputQueues,
+      StoredAuditLog audit) {
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.checks = checks;
+    this.admission = admission;
+    this.membership = membership;
+    this.tables = tables;
+    this.inputQueues = inputQueues;
+    this.audit = audit;
+    for (ApplicationRow row : tables.applications()) {
+      tables.tasks(row.name()).forEach(add(row)::stored);
     }
   }
 
   private ApplicationState add(ApplicationRow row) {
-    ApplicationState application =
-        new ApplicationState(row, dependencies.nowMs() * REVISIONS_PER_MS);
-    application.progress.planChanged(dependencies.steadyMs());
+    ApplicationState application = new ApplicationState(row, time.nowMs() * REVISIONS_PER_MS);
+    application.progress.planChanged(time.steadyMs());
     known.put(row.name(), application);
     return application;
   }
@@ -71,7 +114,7 @@ final class ApplicationRegistry {
    * serving or the application was reset.
    */
   ApplicationState require(String name, String id) {
-    dependencies.checkOpen();
+    admissionControl.checkOpen();
     ApplicationState application = known.get(name);
     if (application == null
         || application.row().resetting()
@@ -80,7 +123,7 @@ final class ApplicationRegistry {
           ErrorCode.GROUP_NOT_FOUND,
           ("broker %s does not know this instance's version of application %s: the"
                   + " application was reset")
-              .formatted(dependencies.broker(), name),
+              .formatted(settings.name(), name),
           "Restart the instance.");
     }
     return application;
@@ -92,14 +135,9 @@ final class ApplicationRegistry {
         application
             .row()
             .tasks(
-                dependencies.broker(),
-                topic ->
-                    dependencies
-                        .topicManager()
-                        .configured(topic)
-                        .map(TopicConfig::readQueues)
-                        .orElse(0));
-    long steadyMs = dependencies.steadyMs();
+                settings.name(),
+                topic -> topics.configured(topic).map(TopicConfig::readQueues).orElse(0));
+    long steadyMs = time.steadyMs();
     return application.withAssignment(it -> {
       it.update(tasks, steadyMs);
       return it.revision();
@@ -108,7 +146,7 @@ final class ApplicationRegistry {
 
   /** Removes the members whose lease has expired or whose connection has closed. */
   void expireMembers(ApplicationState application) {
-    long steadyMs = dependencies.steadyMs();
+    long steadyMs = time.steadyMs();
     application.assign(it -> it.update(it.tasks(), steadyMs));
   }
 
@@ -126,17 +164,17 @@ final class ApplicationRegistry {
     if (before.isEmpty() || !before.get().row().equals(row)) {
       WriteBatch.Builder batch = WriteBatch.builder().add(StreamTables.put(row));
       started.forEach(it -> batch.add(StreamTables.put(name, it)));
-      StoreWrites.atomic(dependencies.storage(), batch.build());
-      before.ifPresent(it -> it.progress.planChanged(dependencies.steadyMs()));
+      StoreWrites.atomic(storage, batch.build());
+      before.ifPresent(it -> it.progress.planChanged(time.steadyMs()));
       before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
       find(name).ifPresent(it -> started.forEach(it::stored));
-      before.ifPresent(it -> it.deleteObsoleteOffsets(dependencies.offsets()));
+      before.ifPresent(it -> it.deleteObsoleteOffsets(offsets));
       before.ifPresent(this::deleteMarkedStores);
     }
   }
 
   private void deleteMarkedStores(ApplicationState application) {
-    new StateStoreDeleter(dependencies.tables(), application).run();
+    new StateStoreDeleter(tables, application).run();
   }
 
   /**
@@ -146,21 +184,21 @@ final class ApplicationRegistry {
   private List<TaskRow> startedTasks(
       Optional<ApplicationState> before, ApplicationRow row, Open.Definition definition) {
     List<String> read = before.map(it -> it.row().everyInput()).orElse(List.of());
-    InputQueues queues = new InputQueues(dependencies);
     List<TaskRow> started = new ArrayList<>();
     for (String topic : row.plan().inputs()) {
       Long startMs = definition.startsMs().get(topic);
       if (startMs != null && !read.contains(topic)) {
         started.addAll(
             startMs == Open.Definition.OLDEST_LOCAL
-                ? queues.startingAtLocal(topic, row)
-                : queues.startingAt(topic, startMs));
+                ? inputQueues.startingAtLocal(topic, row)
+                : inputQueues.startingAt(topic, startMs));
       }
     }
     if (!started.isEmpty()) {
-      // This call rejects an application with more input queues than allowed, whose task rows might
+      // This call rejects an application with more input inputQueues than allowed, whose task rows
+      // might
       // not fit into one batch.
-      List<TaskName> _ = row.tasks(dependencies.broker(), topic -> queues.of(topic).size());
+      List<TaskName> _ = row.tasks(settings.name(), topic -> inputQueues.of(topic).size());
     }
     return started;
   }
@@ -170,7 +208,7 @@ final class ApplicationRegistry {
    * application cannot change the job's state.
    */
   private void checkNotNamedAfterJob(String name, Plan plan) {
-    GroupConfig group = dependencies.checks().groups().stored(name);
+    GroupConfig group = checks.groups().stored(name);
     if (group != null
         && group.others().containsKey(StoredJob.GROUP_SETTING)
         && !plan.description().contains("Version: " + StoredJob.LOGIN_PREFIX)) {
@@ -181,14 +219,13 @@ final class ApplicationRegistry {
   }
 
   private void checkNew(String name) {
-    int limit = dependencies.settings().streams().applications();
+    int limit = settings.streams().applications();
     if (known.size() >= limit) {
       throw new StreamRejectedException(
           "this broker has " + limit + " stream applications, which is its limit",
           "Reset one that is no longer needed, or raise escrowmq.streams.max-applications.");
     }
-    if (!dependencies.groups().members(name).isEmpty()
-        || !dependencies.offsets().all(name).isEmpty()) {
+    if (!membership.members(name).isEmpty() || !offsets.all(name).isEmpty()) {
       throw new StreamRejectedException(
           "the consumer group "
               + name
@@ -212,15 +249,12 @@ final class ApplicationRegistry {
       }
     }
     for (String topic : plan.outputs()) {
-      dependencies
-          .admission()
-          .checkTakesPlainMessages(dependencies.topicManager().requireOpenForSend(topic));
+      admission.checkTakesPlainMessages(topics.requireOpenForSend(topic));
     }
-    dependencies.checks().ensure(row.name());
+    checks.ensure(row.name());
     for (String topic : plan.outputs()) {
-      if (dependencies.topicManager().find(topic) == null) {
-        TopicConfig _ =
-            BrokerExceptions.await(dependencies.topicManager().createForSend(topic, "", 0));
+      if (topics.find(topic) == null) {
+        TopicConfig _ = BrokerExceptions.await(topics.createForSend(topic, "", 0));
       }
     }
   }
@@ -256,9 +290,7 @@ final class ApplicationRegistry {
             size.rows(),
             "bytes",
             size.bytes());
-    dependencies
-        .audit()
-        .writeWithRecord(StreamTables.put(row), "streams.reset", row.name(), before, Map.of());
+    audit.writeWithRecord(StreamTables.put(row), "streams.reset", row.name(), before, Map.of());
     application.stored(row);
   }
 
@@ -267,16 +299,16 @@ final class ApplicationRegistry {
    * flight cannot be applied without its task row.
    */
   private void deleteData(ApplicationRow row) {
-    dependencies.tables().deleteAll(StreamTables.TASKS, row.name());
-    dependencies.tables().deleteAll(StreamTables.STATE, row.name());
-    dependencies.offsets().delete(row.name());
+    tables.deleteAll(StreamTables.TASKS, row.name());
+    tables.deleteAll(StreamTables.STATE, row.name());
+    offsets.delete(row.name());
     List<Mutation> rest = new ArrayList<>();
     for (Plan.Step step : row.everyStep()) {
       for (int partition = 0;
           step.handsOver() && partition < row.layout().partitions();
           partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step.name()), partition);
-        QueueBounds bounds = dependencies.log().bounds(queue);
+        QueueBounds bounds = storage.log().bounds(queue);
         if (bounds.size() > 0) {
           rest.add(new Mutation.Trim(queue, bounds.max()));
         }
@@ -285,8 +317,8 @@ final class ApplicationRegistry {
     // Empty the retry topic too. The inputs will be read again, so the resent dead letters in the
     // retry topic would be counted twice.
     QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
-    rest.add(new Mutation.Trim(retries, dependencies.log().bounds(retries).max()));
+    rest.add(new Mutation.Trim(retries, storage.log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));
-    StoreWrites.inChunks(dependencies.storage(), rest);
+    StoreWrites.inChunks(storage, rest);
   }
 }

@@ -2,12 +2,18 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -23,15 +29,36 @@ import java.util.TreeMap;
 /** Serves operators' queries and actions on stream applications. Thread-safe; blocks. */
 final class BrokerStreamAdmin implements StreamDesk {
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final OffsetTable offsetTable;
+  private final StreamTables tables;
+  private final InputQueues inputQueues;
+  private final StoredAuditLog audit;
   private final ApplicationRegistry registry;
   private final FetchWaiters fetchWaiters;
 
   BrokerStreamAdmin(
-      StreamEngine.Dependencies dependencies,
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      OffsetTable offsetTable,
+      StreamTables tables,
+      InputQueues inputQueues,
+      StoredAuditLog audit,
       ApplicationRegistry registry,
       FetchWaiters fetchWaiters) {
-    this.dependencies = dependencies;
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.offsetTable = offsetTable;
+    this.tables = tables;
+    this.inputQueues = inputQueues;
+    this.audit = audit;
     this.registry = registry;
     this.fetchWaiters = fetchWaiters;
   }
@@ -47,7 +74,7 @@ final class BrokerStreamAdmin implements StreamDesk {
   }
 
   private StreamApplication view(ApplicationState application) {
-    String refusal = application.refusal(dependencies.steadyMs());
+    String refusal = application.refusal(time.steadyMs());
     try {
       long _ = registry.refresh(application);
     } catch (StreamRejectedException e) {
@@ -69,7 +96,7 @@ final class BrokerStreamAdmin implements StreamDesk {
       }
     }
     ApplicationRow row = application.row();
-    Map<QueueId, Long> offsets = dependencies.offsets().all(row.name());
+    Map<QueueId, Long> offsets = offsetTable.all(row.name());
     for (String step : row.plan().handOvers()) {
       for (int partition = 0; partition < row.layout().partitions(); partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step), partition);
@@ -81,9 +108,9 @@ final class BrokerStreamAdmin implements StreamDesk {
         application.withAssignment(TaskAssignment::members),
         tasks,
         backlogs,
-        dependencies.settings().streams(),
+        settings.streams(),
         refusal,
-        application.progress.stall(dependencies.steadyMs()));
+        application.progress.stall(time.steadyMs()));
   }
 
   private void add(
@@ -91,9 +118,8 @@ final class BrokerStreamAdmin implements StreamDesk {
       TaskName task,
       QueueId queue,
       long position) {
-    InputQueues queues = new InputQueues(dependencies);
-    long events = queues.bounds(queue).sizeFrom(position);
-    long oldestMs = queues.estimatedStoreMs(queue, position);
+    long events = inputQueues.bounds(queue).sizeFrom(position);
+    long oldestMs = inputQueues.estimatedStoreMs(queue, position);
     if (events > 0 && oldestMs != Long.MAX_VALUE) {
       backlogs.merge(
           task,
@@ -107,7 +133,7 @@ final class BrokerStreamAdmin implements StreamDesk {
   @Override
   public List<TaskName> resume(String application, String task, boolean skip) {
     return StreamEngine.serve(() -> {
-      dependencies.checkOpen();
+      admissionControl.checkOpen();
       return registry.find(application).map(it -> resume(it, task, skip)).orElse(List.of());
     });
   }
@@ -116,7 +142,7 @@ final class BrokerStreamAdmin implements StreamDesk {
     application.changeLock.lock();
     try {
       List<TaskName> resumed = new ArrayList<>();
-      for (TaskRow row : dependencies.tables().tasks(application.name())) {
+      for (TaskRow row : tables.tasks(application.name())) {
         if (row.stop().isPresent() && (task.isEmpty() || task.equals(row.name().toString()))) {
           resume(application, row.name(), skip);
           resumed.add(row.name());
@@ -131,7 +157,7 @@ final class BrokerStreamAdmin implements StreamDesk {
   }
 
   private void resume(ApplicationState application, TaskName name, boolean skip) {
-    StreamTables.TaskRows stored = dependencies.tables().tasks(application.name(), List.of(name));
+    StreamTables.TaskRows stored = tables.tasks(application.name(), List.of(name));
     TaskRow before = requireNonNull(stored.rows().get(name));
     TaskRow after = before.resumed(skip);
     Map<String, ?> details =
@@ -140,11 +166,9 @@ final class BrokerStreamAdmin implements StreamDesk {
     WriteBatch.Builder batch =
         WriteBatch.builder().addAll(stored.replacing(application.name(), after));
     batch.add(
-        dependencies
-            .audit()
-            .record(
-                skip ? "streams.skip" : "streams.resume", application.name(), details, Map.of()));
-    if (!StoreWrites.atomic(dependencies.storage(), batch.build()).applied()) {
+        audit.record(
+            skip ? "streams.skip" : "streams.resume", application.name(), details, Map.of()));
+    if (!StoreWrites.atomic(storage, batch.build()).applied()) {
       throw new BrokerException(
           ErrorCode.OVERLOADED,
           "task " + name + " was changed concurrently",
@@ -156,7 +180,7 @@ final class BrokerStreamAdmin implements StreamDesk {
   @Override
   public boolean reset(String application) {
     return StreamEngine.serve(() -> {
-      dependencies.checkOpen();
+      admissionControl.checkOpen();
       Optional<ApplicationState> found = registry.find(application);
       found.ifPresent(registry::reset);
       return found.isPresent();

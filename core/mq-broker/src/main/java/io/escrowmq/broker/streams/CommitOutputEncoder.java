@@ -1,9 +1,15 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sending.AdmittedMessage;
+import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -14,6 +20,7 @@ import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
@@ -44,7 +51,13 @@ final class CommitOutputEncoder {
    */
   private static final int MAX_BATCHED_PROPERTIES_LENGTH = 4_096;
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TopicManager topicManager;
+  private final MessageAdmission admission;
+  private final SendRequestEncoder encoder;
+  private final IdGenerator ids;
+  private final BrokerCounters counters;
   private final ApplicationRow application;
   private final InetSocketAddress from;
   private final Map<String, Target> topics = new HashMap<>();
@@ -75,17 +88,29 @@ final class CommitOutputEncoder {
   private record OpenBatch(RecordBatchBuilder builder, Commit.Output first) {}
 
   CommitOutputEncoder(
-      StreamEngine.Dependencies dependencies, ApplicationRow application, InetSocketAddress from) {
-    this.dependencies = dependencies;
+      BrokerSettings settings,
+      Storage storage,
+      TopicManager topicManager,
+      MessageAdmission admission,
+      SendRequestEncoder encoder,
+      IdGenerator ids,
+      BrokerCounters counters,
+      ApplicationRow application,
+      InetSocketAddress from) {
+    this.settings = settings;
+    this.storage = storage;
+    this.topicManager = topicManager;
+    this.admission = admission;
+    this.encoder = encoder;
+    this.ids = ids;
+    this.counters = counters;
     this.application = application;
     this.from = from;
   }
 
   /** Returns the appends that store the messages. */
   List<Mutation> encode(List<Commit.Output> outputs) {
-    batching =
-        outputs.size() > 1
-            && dependencies.storage().capabilities().contains(Capability.RECORD_BATCHES);
+    batching = outputs.size() > 1 && storage.capabilities().contains(Capability.RECORD_BATCHES);
     outputs.forEach(this::add);
     for (Target target :
         Stream.concat(topics.values().stream(), steps.values().stream()).toList()) {
@@ -122,8 +147,7 @@ final class CommitOutputEncoder {
     int requested = Math.abs(output.queue() % target.open.length);
     TopicConfig topic = target.topic;
     return topic != null && TopicAttributes.isCompacted(topic)
-        ? dependencies
-            .topicManager()
+        ? topicManager
             .queueSelector()
             .select(topic, properties, QueueSelector.ANY_QUEUE)
             .orElse(requested)
@@ -145,14 +169,12 @@ final class CommitOutputEncoder {
     }
     SendRequest request =
         request(first, withKey(checkedProperties(first.properties()), first.key()));
-    TopicConfig topic = dependencies.admission().awaitTopic(request, SendOrigin.STREAM);
+    TopicConfig topic = admission.awaitTopic(request, SendOrigin.STREAM);
     Target target = new Target(first.name(), topic, Math.max(1, topic.writeQueues()));
-    target.batching = batching && !dependencies.topicManager().isSagaTopic(topic.name());
+    target.batching = batching && !topicManager.isSagaTopic(topic.name());
     if (target.batching) {
       AdmittedMessage _ =
-          dependencies
-              .admission()
-              .admit(request, topic, new QueueId(topic.name(), 0), SendOrigin.STREAM);
+          admission.admit(request, topic, new QueueId(topic.name(), 0), SendOrigin.STREAM);
     }
     return target;
   }
@@ -165,8 +187,7 @@ final class CommitOutputEncoder {
 
   /** Returns whether the message can be an entry of a record batch, and validates it if so. */
   private boolean canBatch(Target target, Commit.Output output, String properties) {
-    if (!target.batching
-        || output.body().length > dependencies.settings().limits().maxMessageBytes()) {
+    if (!target.batching || output.body().length > settings.limits().maxMessageBytes()) {
       return false;
     }
     TopicConfig topic = target.topic;
@@ -174,11 +195,11 @@ final class CommitOutputEncoder {
       return true;
     }
     if (output.properties().isEmpty()) {
-      dependencies.admission().checkPlainStreamOutput(properties, topic);
+      admission.checkPlainStreamOutput(properties, topic);
       return true;
     }
     return properties.length() <= MAX_BATCHED_PROPERTIES_LENGTH
-        && dependencies.admission().admitsUnchanged(properties, true, topic, SendOrigin.STREAM);
+        && admission.admitsUnchanged(properties, true, topic, SendOrigin.STREAM);
   }
 
   /**
@@ -196,8 +217,7 @@ final class CommitOutputEncoder {
     RecordBatchBuilder builder =
         target.topic == null
             ? RecordBatchBuilder.withOwnIds(output.timeMs())
-            : RecordBatchBuilder.withSequentialIds(
-                output.timeMs(), dependencies.ids().firstKeyOfBatch());
+            : RecordBatchBuilder.withSequentialIds(output.timeMs(), ids.firstKeyOfBatch());
     boolean fits = builder.add(0, output.timeMs(), properties, body);
     target.open[queue] = fits ? new OpenBatch(builder, output) : null;
     return fits;
@@ -213,18 +233,14 @@ final class CommitOutputEncoder {
           target,
           target.topic == null
               ? handOver(queue, open.first()).body(payload).buildRecordBatch()
-              : dependencies
-                  .admission()
-                  .envelope(request(open.first(), ""), queue, payload)
-                  .envelope());
+              : admission.envelope(request(open.first(), ""), queue, payload).envelope());
     }
   }
 
   private Message single(Target target, QueueId queue, Commit.Output output, String properties) {
     return target.topic == null
         ? handOver(queue, output).body(output.body()).build()
-        : dependencies
-            .admission()
+        : admission
             .admit(request(output, properties), target.topic, queue, SendOrigin.STREAM)
             .encode();
   }
@@ -232,7 +248,7 @@ final class CommitOutputEncoder {
   private MessageBuilder handOver(QueueId queue, Commit.Output output) {
     return new MessageBuilder()
         .bornHost(from)
-        .storeHost(dependencies.encoder().storeHost())
+        .storeHost(encoder.storeHost())
         .queue(queue)
         .bornTimeMs(output.timeMs());
   }
@@ -269,7 +285,6 @@ final class CommitOutputEncoder {
 
   /** Updates the send counters once the messages are stored. */
   void count() {
-    topics.forEach((name, target) ->
-        dependencies.readContext().counters().sent(name, target.messages, target.bytes));
+    topics.forEach((name, target) -> counters.sent(name, target.messages, target.bytes));
   }
 }

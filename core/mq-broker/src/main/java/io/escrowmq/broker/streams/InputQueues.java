@@ -1,9 +1,12 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -17,18 +20,22 @@ import java.util.function.Function;
 /** Looks up the queues that stream applications read. Thread-safe; blocks. */
 final class InputQueues {
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BlockStorage storage;
+  private final TimeSource timeSource;
+  private final TopicManager topics;
 
-  InputQueues(StreamEngine.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  InputQueues(BlockStorage storage, TimeSource timeSource, TopicManager topics) {
+    this.storage = storage;
+    this.timeSource = timeSource;
+    this.topics = topics;
   }
 
   List<QueueId> of(String topic) {
-    return dependencies.topicManager().readQueues(topic);
+    return topics.readQueues(topic);
   }
 
   QueueBounds bounds(QueueId queue) {
-    return dependencies.log().bounds(queue);
+    return storage.log().bounds(queue);
   }
 
   /**
@@ -40,21 +47,20 @@ final class InputQueues {
     if (bounds.sizeFrom(offset) == 0) {
       return Long.MAX_VALUE;
     }
-    return MessageLookups.firstFrom(dependencies.log(), queue, Math.max(offset, bounds.min()), time)
+    return MessageLookups.firstFrom(storage.log(), queue, Math.max(offset, bounds.min()), time)
         .orElse(Long.MAX_VALUE);
   }
 
   /** Like {@link #firstTimeMs} for the store time, but never waits for the archive's bucket. */
   long estimatedStoreMs(QueueId queue, long offset) {
-    return dependencies
-        .storage()
+    return storage
         .archive()
         .estimatedStoreMs(queue, Math.max(offset, bounds(queue).min()))
         .orElseGet(() -> firstTimeMs(queue, offset, Message::storeTimeMs));
   }
 
   private long archivedBelow(QueueId queue) {
-    return dependencies.storage().archivedBelow(queue);
+    return storage.archivedBelow(queue);
   }
 
   /**
@@ -77,7 +83,7 @@ final class InputQueues {
     return application.plan().inputs().stream()
         .flatMap(topic -> of(topic).stream())
         .mapToLong(queue -> firstTimeMs(queue, archivedBelow(queue), Message::storeTimeMs))
-        .reduce(dependencies.nowMs(), Math::min);
+        .reduce(timeSource.nowMs(), Math::min);
   }
 
   /**
@@ -86,7 +92,7 @@ final class InputQueues {
    * @throws StreamRejectedException if the time is in the future
    */
   List<TaskRow> startingAt(String topic, long startMs) {
-    long nowMs = dependencies.nowMs();
+    long nowMs = timeSource.nowMs();
     if (startMs > nowMs && startMs != Open.Definition.NOW) {
       throw new StreamRejectedException(
           "the start time %s is in the future; the server's time is %s"
@@ -98,7 +104,7 @@ final class InputQueues {
       long position =
           startMs == Open.Definition.NOW
               ? bounds(queue).max()
-              : dependencies.log().offsetAt(queue, startMs);
+              : storage.log().offsetAt(queue, startMs);
       rows.add(
           TaskRow.first(new TaskName(topic, queue.queue()), position, Math.min(startMs, nowMs)));
     }

@@ -3,6 +3,8 @@ package io.escrowmq.broker.streams;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -26,7 +28,8 @@ final class StoreFrontier {
       WriteBatch.of(
           new Mutation.Require(StreamTables.TASKS, Bytes.utf8("/"), Mutation.Require.ABSENT));
 
-  private final StreamEngine.Dependencies dependencies;
+  private final Storage storage;
+  private final TimeSource time;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Frontier last = new Frontier(0, Long.MIN_VALUE, Long.MIN_VALUE / 2);
 
@@ -35,14 +38,15 @@ final class StoreFrontier {
 
   private record Frontier(long number, long timeMs, long steadyMs) {}
 
-  StoreFrontier(StreamEngine.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  StoreFrontier(Storage storage, TimeSource time) {
+    this.storage = storage;
+    this.time = time;
   }
 
   /** Returns a frontier of at most the given age. Concurrent callers share one barrier. */
   long timeMs(int maxAgeMs) {
     Frontier known = last;
-    if (dependencies.steadyMs() - known.steadyMs() < maxAgeMs) {
+    if (time.steadyMs() - known.steadyMs() < maxAgeMs) {
       return known.timeMs();
     }
     long before = begun;
@@ -63,13 +67,13 @@ final class StoreFrontier {
    */
   private Frontier barrier(long number) {
     begun = number;
-    long steadyMs = dependencies.steadyMs();
-    long submittedMs = dependencies.nowMs();
-    long storeMs = StoreWrites.atomic(dependencies.storage(), BARRIER).storeTimeMs();
+    long steadyMs = time.steadyMs();
+    long submittedMs = time.nowMs();
+    long storeMs = StoreWrites.atomic(storage, BARRIER).storeTimeMs();
     // After the clock was set back, all new messages get the same store time. The frontier is then
     // placed just after that time, so that these messages need not wait until the clock has caught
     // up.
-    boolean setBack = storeMs - dependencies.nowMs() > MAX_STORE_LEAD_MS;
+    boolean setBack = storeMs - time.nowMs() > MAX_STORE_LEAD_MS;
     return new Frontier(number, setBack ? storeMs + 1 : submittedMs, steadyMs);
   }
 }

@@ -2,14 +2,26 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
 import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -35,19 +47,49 @@ final class StreamCommitter {
 
   private static final int LOOKUP_BATCH_SIZE = 64;
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final MessageAdmission admission;
+  private final MessageWriter messageWriter;
+  private final SendRequestEncoder encoder;
+  private final IdGenerator ids;
+  private final StreamTables tables;
+  private final BrokerCounters counters;
+  private final StreamDeadLetters deadLetters;
 
-  StreamCommitter(StreamEngine.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  StreamCommitter(
+      BrokerSettings settings,
+      Storage storage,
+      TopicManager topics,
+      OffsetTable offsets,
+      MessageAdmission admission,
+      MessageWriter messageWriter,
+      SendRequestEncoder encoder,
+      IdGenerator ids,
+      RedeliveryService redelivery,
+      StreamTables tables,
+      BrokerCounters counters) {
+    this.settings = settings;
+    this.storage = storage;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.admission = admission;
+    this.messageWriter = messageWriter;
+    this.encoder = encoder;
+    this.ids = ids;
+    this.tables = tables;
+    this.counters = counters;
+    this.deadLetters = new StreamDeadLetters(storage, ids, redelivery);
   }
 
   Commit.Verdict apply(ApplicationState application, Commit commit, InetSocketAddress from) {
-    CommitRules.check(commit, application.row(), dependencies.maxChanges());
+    CommitRules.check(commit, application.row(), maxChanges());
     List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
-    Supplier<StreamTables.TaskRows> read =
-        () -> dependencies.tables().tasks(application.name(), names);
+    Supplier<StreamTables.TaskRows> read = () -> tables.tasks(application.name(), names);
     return DecisionLoop.runBlocking(
-        dependencies.messageWriter()::writeAndWait,
+        messageWriter::writeAndWait,
         read,
         (stored, _) -> {
           Commit.Verdict verdict = CommitRules.verdictFor(commit, stored.rows());
@@ -82,15 +124,13 @@ final class StreamCommitter {
     List<Commit.Change> sample =
         application.verifyAllSizes || changes.isEmpty()
             ? changes
-            : List.of(
-                changes.get(
-                    Math.floorMod(dependencies.ids().newHoldId().hashCode(), changes.size())));
+            : List.of(changes.get(Math.floorMod(ids.newHoldId().hashCode(), changes.size())));
     byte[] prefix = StreamTables.prefix(application.name()).toArray();
     for (int from = 0; from < sample.size(); from += LOOKUP_BATCH_SIZE) {
       List<Commit.Change> some =
           sample.subList(from, Math.min(sample.size(), from + LOOKUP_BATCH_SIZE));
       List<Bytes> keys = some.stream().map(it -> StreamTables.stateKey(prefix, it.key())).toList();
-      Map<Bytes, TableRow> found = dependencies.storage().tables().getAll(StreamTables.STATE, keys);
+      Map<Bytes, TableRow> found = storage.tables().getAll(StreamTables.STATE, keys);
       for (int i = 0; i < keys.size(); i++) {
         TableRow row = found.get(keys.get(i));
         if (some.get(i).bytesBefore()
@@ -126,14 +166,14 @@ final class StreamCommitter {
                 : new Mutation.Put(StreamTables.STATE, key, Bytes.wrap(change.value())));
       }
     }
-    dependencies.settings().streams().check(application.name(), application.size(), growth);
+    settings.streams().check(application.name(), application.size(), growth);
     CommitOutputEncoder outputEncoder =
-        new CommitOutputEncoder(dependencies, application.row(), from);
+        new CommitOutputEncoder(
+            settings, storage, topics, admission, encoder, ids, counters, application.row(), from);
     batch.addAll(outputEncoder.encode(commit.outputs()));
     commit
         .letters()
-        .forEach(deadLetter ->
-            batch.add(StreamDeadLetters.append(dependencies, application.row(), deadLetter, from)));
+        .forEach(deadLetter -> batch.add(deadLetters.append(application.row(), deadLetter, from)));
     WriteBatch whole =
         new WriteBatch(batch, Optional.empty(), false, batch.size() > WriteBatch.MAX_MUTATIONS);
     return new Step.Write<>(
@@ -143,7 +183,7 @@ final class StreamCommitter {
             return RETRY;
           }
           outputEncoder.count();
-          dependencies.readContext().counters().deadLettered.add(commit.letters().size());
+          counters.deadLettered.add(commit.letters().size());
           rows.forEach(row -> committed(application, row));
           return new Step.Complete<>(Commit.Verdict.APPLIED);
         });
@@ -156,14 +196,20 @@ final class StreamCommitter {
       application.publishOffset(
           new QueueId(name.topic(), name.number()),
           row.progress().position(TaskRow.SOURCE),
-          dependencies.offsets());
+          offsets);
     } else if (!row.progress().positions().isEmpty()) {
       for (String step : application.row().plan().handOvers()) {
         application.publishOffset(
             new QueueId(application.row().handOverTopic(step), name.number()),
-            row.progress().position(TaskRow.input(step, dependencies.broker())),
-            dependencies.offsets());
+            row.progress().position(TaskRow.input(step, settings.name())),
+            offsets);
       }
     }
+  }
+
+  int maxChanges() {
+    return storage.capabilities().contains(Capability.LARGE_BATCHES)
+        ? StreamLimits.LARGE_COMMIT_CHANGES
+        : StreamLimits.COMMIT_CHANGES;
   }
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.messages.PropertyTrimmer;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
@@ -9,6 +11,7 @@ import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -28,23 +31,26 @@ final class StreamDeadLetters {
   private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int MAX_TEXT_LENGTH = 2_000;
 
-  private StreamDeadLetters() {}
+  private final Storage storage;
+  private final IdGenerator ids;
+  private final RedeliveryService redelivery;
+
+  StreamDeadLetters(Storage storage, IdGenerator ids, RedeliveryService redelivery) {
+    this.storage = storage;
+    this.ids = ids;
+    this.redelivery = redelivery;
+  }
 
   /** Returns the mutation that appends the dead letter. Blocks. */
-  static Mutation append(
-      StreamEngine.Dependencies dependencies,
-      ApplicationRow application,
-      Commit.Letter deadLetter,
-      InetSocketAddress from) {
+  Mutation append(ApplicationRow application, Commit.Letter deadLetter, InetSocketAddress from) {
     Message failed =
         deadLetter.route().isEmpty()
-            ? original(dependencies, application, deadLetter)
+            ? original(application, deadLetter)
             : fromRepartitionedEvent(application, deadLetter, from);
     String text =
         MessageProperties.set(failed.propertiesText(), CAUSE, checked(deadLetter.cause()));
     if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
-      text =
-          MessageProperties.set(text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
+      text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, ids.uniqueKey());
     }
     if (deadLetter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
       text = MessageProperties.remove(text, ROUTE); // ignore a value set by the producer
@@ -56,10 +62,7 @@ final class StreamDeadLetters {
             .build()
             .stamped(failed.queueOffset(), failed.position(), 0);
     Mutation.Append dead =
-        dependencies
-            .readContext()
-            .redelivery()
-            .deadLetterOf(application.name(), annotated, ConsumerFailure.UNKNOWN);
+        redelivery.deadLetterOf(application.name(), annotated, ConsumerFailure.UNKNOWN);
     return deadLetter.route().isEmpty() ? dead : withAllInputsAsOrigin(dead, application);
   }
 
@@ -78,14 +81,11 @@ final class StreamDeadLetters {
         dead.queue(), dead.message().toBuilder().propertiesText(text).build());
   }
 
-  private static Message original(
-      StreamEngine.Dependencies dependencies,
-      ApplicationRow application,
-      Commit.Letter deadLetter) {
+  private Message original(ApplicationRow application, Commit.Letter deadLetter) {
     TaskName source = deadLetter.source();
     if (application.plan().inputs().contains(source.topic())) {
       QueueId queue = new QueueId(source.topic(), source.number());
-      Optional<Message> found = MessageLookups.at(dependencies.log(), queue, deadLetter.offset());
+      Optional<Message> found = MessageLookups.at(storage.log(), queue, deadLetter.offset());
       if (found.isPresent()) {
         return found.get();
       }

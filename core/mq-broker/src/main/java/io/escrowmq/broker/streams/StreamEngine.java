@@ -1,19 +1,9 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.messages.SendRequestEncoder;
-import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.ClockMonitor;
-import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.runtime.StoreWrites;
-import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.topics.ReadChecks;
-import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -21,18 +11,16 @@ import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.streams.StreamDesk;
-import io.escrowmq.spi.storage.Capability;
-import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
-import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskAssignment;
@@ -56,83 +44,41 @@ public final class StreamEngine implements StreamServices {
    */
   private static final int MAX_ATTEMPTS = 5;
 
-  private final Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final GroupServices membership;
+  private final StreamTables tables;
+  private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
-  private final FetchWaiters fetchWaiters = new FetchWaiters();
+  private final FetchWaiters fetchWaiters;
   private final StreamEventReader events;
   private final StreamCommitter streamCommitter;
 
-  /** The broker components that streams use. */
-  public record Dependencies(
-      ReadContext readContext,
-      MessageWriter messageWriter,
-      MessageAdmission admission,
-      GroupServices groups,
-      SendRequestEncoder encoder,
-      IdGenerator ids,
-      StoredAuditLog audit,
+  StreamEngine(
       BrokerSettings settings,
-      ClockMonitor clock) {
-    StreamTables tables() {
-      return new StreamTables(readContext.storage());
-    }
-
-    BlockStorage storage() {
-      return readContext.storage();
-    }
-
-    MessageLog log() {
-      return readContext.log();
-    }
-
-    OffsetTable offsets() {
-      return readContext.offsets();
-    }
-
-    ReadChecks checks() {
-      return readContext.checks();
-    }
-
-    void checkOpen() {
-      readContext.admissionControl().checkOpen();
-    }
-
-    TopicManager topicManager() {
-      return readContext.checks().topics();
-    }
-
-    String broker() {
-      return settings.name();
-    }
-
-    int maxChanges() {
-      return readContext.storage().capabilities().contains(Capability.LARGE_BATCHES)
-          ? StreamLimits.LARGE_COMMIT_CHANGES
-          : StreamLimits.COMMIT_CHANGES;
-    }
-
-    long nowMs() {
-      return readContext.time().nowMs();
-    }
-
-    long steadyMs() {
-      return readContext.time().steadyMs();
-    }
-  }
-
-  /** Loads the applications. Blocks. */
-  public StreamEngine(Dependencies dependencies) {
-    this.dependencies = dependencies;
-    this.registry = new ApplicationRegistry(dependencies);
-    this.events =
-        new StreamEventReader(
-            dependencies, registry, fetchWaiters, new StoreFrontier(dependencies));
-    this.streamCommitter = new StreamCommitter(dependencies);
-  }
-
-  /** Returns the admin service for stream applications. */
-  public StreamDesk admin() {
-    return new BrokerStreamAdmin(dependencies, registry, fetchWaiters);
+      Storage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      GroupServices membership,
+      StreamTables tables,
+      InputQueues inputQueues,
+      ApplicationRegistry registry,
+      FetchWaiters fetchWaiters,
+      StreamEventReader events,
+      StreamCommitter streamCommitter) {
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.membership = membership;
+    this.tables = tables;
+    this.inputQueues = inputQueues;
+    this.registry = registry;
+    this.fetchWaiters = fetchWaiters;
+    this.events = events;
+    this.streamCommitter = streamCommitter;
   }
 
   /**
@@ -194,19 +140,19 @@ public final class StreamEngine implements StreamServices {
   @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
-      dependencies.checkOpen();
+      admissionControl.checkOpen();
       request.definition().ifPresent(it -> registry.define(request.application(), it));
       Optional<ApplicationRow> row =
           registry.find(request.application()).map(ApplicationState::row);
       row.ifPresent(ApplicationRow::requireUsable);
       return new Open.Answer(
-          dependencies.broker(),
+          settings.name(),
           row.map(ApplicationRow::layout),
-          dependencies.settings().limits().maxMessageBytes(),
-          dependencies.maxChanges(),
+          settings.limits().maxMessageBytes(),
+          streamCommitter.maxChanges(),
           Open.StoredSteps.of(row),
           Open.Answer.FORMAT,
-          dependencies.nowMs());
+          time.nowMs());
     });
   }
 
@@ -220,10 +166,9 @@ public final class StreamEngine implements StreamServices {
     return serve(() -> {
       ApplicationState application = registry.require(request.application(), request.id());
       ReadState.Answer answer =
-          new StateReader(dependencies.storage().tables(), application.name()).answer(request);
+          new StateReader(storage.tables(), application.name()).answer(request);
       List<TaskName> names = request.owned().stream().map(Take.Held::name).toList();
-      return names.isEmpty()
-              || request.isOwned(dependencies.tables().tasks(application.name(), names).rows())
+      return names.isEmpty() || request.isOwned(tables.tasks(application.name(), names).rows())
           ? answer
           : ReadState.Answer.FENCED;
     });
@@ -236,7 +181,7 @@ public final class StreamEngine implements StreamServices {
       return serve(() -> streamCommitter.apply(application, request, from.remoteAddress()));
     } catch (BrokerException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
-        application.refused(e.describe(), dependencies.steadyMs());
+        application.refused(e.describe(), time.steadyMs());
       }
       throw e;
     }
@@ -258,21 +203,21 @@ public final class StreamEngine implements StreamServices {
   private Take.Answer take(ApplicationState application, Take request, ClientConnection from) {
     boolean replaced = request.version() != application.version();
     if (!replaced) {
-      application.progress.memberSeen(dependencies.steadyMs());
+      application.progress.memberSeen(time.steadyMs());
     }
     if (replaced || request.wish() == Take.Wish.LEAVE) {
       application.assign(it -> it.leave(request.member()));
-      dependencies.groups().unregister(from, request.member(), "", application.name());
+      membership.unregister(from, request.member(), "", application.name());
       registry.expireMembers(application);
       return application.withAssignment(it ->
           new Take.Answer(
               it.revision(),
               replaced,
               List.of(),
-              replaced && application.progress.isAbandoned(it, dependencies.steadyMs())));
+              replaced && application.progress.isAbandoned(it, time.steadyMs())));
     }
-    boolean _ = dependencies.groups().heartbeat(from, heartbeat(application, request.member()));
-    long untilMs = dependencies.steadyMs() + request.leaseMs();
+    boolean _ = membership.heartbeat(from, heartbeat(application, request.member()));
+    long untilMs = time.steadyMs() + request.leaseMs();
     if (request.wish() == Take.Wish.STAY) {
       application.assign(it -> it.renewLease(request.member(), untilMs, from::isOpen));
       return new Take.Answer(
@@ -324,8 +269,8 @@ public final class StreamEngine implements StreamServices {
   private List<TaskRow> acquireTasks(
       ApplicationState application, List<TaskName> names, Set<Take.Held> held) {
     return DecisionLoop.runBlocking(
-        batch -> StoreWrites.atomic(dependencies.storage(), batch),
-        () -> dependencies.tables().tasks(application.name(), names),
+        batch -> StoreWrites.atomic(storage, batch),
+        () -> tables.tasks(application.name(), names),
         (stored, _) -> takeOver(application, names, held, stored));
   }
 
@@ -339,7 +284,7 @@ public final class StreamEngine implements StreamServices {
     long activeMs =
         stored.rows().keySet().containsAll(names)
             ? 0
-            : new InputQueues(dependencies).firstArrivalMs(application.row());
+            : inputQueues.firstArrivalMs(application.row());
     for (TaskName name : names) {
       TaskRow row =
           Optional.ofNullable(stored.rows().get(name))
@@ -384,7 +329,7 @@ public final class StreamEngine implements StreamServices {
     long position =
         name.isPartition()
             ? 0
-            : dependencies.log().bounds(new QueueId(name.topic(), name.number())).min();
+            : storage.log().bounds(new QueueId(name.topic(), name.number())).min();
     return TaskRow.first(name, position, activeMs);
   }
 }

@@ -1,8 +1,16 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.ClockMonitor;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.PackedEvents;
@@ -34,17 +42,41 @@ final class StreamEventReader {
   private static final int MAX_CURSORS =
       StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final Storage storage;
+  private final TimeSource time;
+  private final BrokerAdmissionControl admissionControl;
+  private final OffsetTable offsets;
+  private final ReadChecks checks;
+  private final IdGenerator ids;
+  private final ClockMonitor clock;
+  private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
   private final FetchWaiters fetchWaiters;
   private final StoreFrontier storeFrontier;
 
   StreamEventReader(
-      StreamEngine.Dependencies dependencies,
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      OffsetTable offsets,
+      ReadChecks checks,
+      IdGenerator ids,
+      ClockMonitor clock,
+      InputQueues inputQueues,
       ApplicationRegistry registry,
       FetchWaiters fetchWaiters,
       StoreFrontier storeFrontier) {
-    this.dependencies = dependencies;
+    this.settings = settings;
+    this.storage = storage;
+    this.time = time;
+    this.admissionControl = admissionControl;
+    this.offsets = offsets;
+    this.checks = checks;
+    this.ids = ids;
+    this.clock = clock;
+    this.inputQueues = inputQueues;
     this.registry = registry;
     this.fetchWaiters = fetchWaiters;
     this.storeFrontier = storeFrontier;
@@ -58,7 +90,7 @@ final class StreamEventReader {
     List<QueueId> queues = queues(application, request.cursors());
     ReadEvents.Options options = request.options();
     application.progress.add(
-        options, application.withAssignment(TaskAssignment::tasks), dependencies.steadyMs());
+        options, application.withAssignment(TaskAssignment::tasks), time.steadyMs());
     if (options.frontierAgeMs() == 0) {
       // Renew the frontier and wake the idle instances, because they report their progress only
       // after they have received a newer frontier.
@@ -78,7 +110,7 @@ final class StreamEventReader {
           waiter.await(request.waitMs());
         }
       }
-      dependencies.checkOpen();
+      admissionControl.checkOpen();
     }
     return answer(application, request, queues);
   }
@@ -87,8 +119,7 @@ final class StreamEventReader {
       ApplicationState application, ReadEvents request, List<QueueId> queues) {
     for (int i = 0; i < queues.size(); i++) {
       ReadEvents.Cursor cursor = request.cursors().get(i);
-      if (cursor.mostEvents() > 0
-          && dependencies.log().bounds(queues.get(i)).max() != cursor.from()) {
+      if (cursor.mostEvents() > 0 && storage.log().bounds(queues.get(i)).max() != cursor.from()) {
         return true;
       }
     }
@@ -101,7 +132,7 @@ final class StreamEventReader {
       throw new StreamRejectedException(
           "a request may read at most " + MAX_CURSORS + " queues", "Request fewer queues.");
     }
-    dependencies.checks().throttle().admit(application.name(), dependencies.checks().groups());
+    checks.throttle().admit(application.name(), checks.groups());
     Map<String, String> steps = new HashMap<>();
     Map<String, String> inputs = new HashMap<>();
     List<QueueId> queues = new ArrayList<>(cursors.size());
@@ -110,8 +141,8 @@ final class StreamEventReader {
           (cursor.handedOver() ? steps : inputs)
               .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
       QueueId queue = new QueueId(topic, cursor.queue());
-      if (cursor.committed() > 0 && cursor.committed() <= dependencies.log().bounds(queue).max()) {
-        application.publishOffset(queue, cursor.committed(), dependencies.offsets());
+      if (cursor.committed() > 0 && cursor.committed() <= storage.log().bounds(queue).max()) {
+        application.publishOffset(queue, cursor.committed(), offsets);
       }
       queues.add(queue);
     }
@@ -129,11 +160,8 @@ final class StreamEventReader {
     if (cursor.handedOver()) {
       return row.handOverTopic(name);
     }
-    dependencies.checks().requireConsumable(row.name(), name);
-    dependencies
-        .topicManager()
-        .configured(name)
-        .ifPresent(_ -> dependencies.checks().readable(name));
+    checks.requireConsumable(row.name(), name);
+    checks.topics().configured(name).ifPresent(_ -> checks.readable(name));
     return name;
   }
 
@@ -150,22 +178,22 @@ final class StreamEventReader {
                     hasNewInput(request, queues) ? 0 : Math.max(ageMs, request.waitMs() + 1)));
     List<QueueEvents> events = events(application, request, queues);
     long revision = registry.refresh(application);
-    long nowMs = dependencies.nowMs();
+    long nowMs = time.nowMs();
     List<ReadEvents.Writer> writers =
         request.withTasks()
-            ? new WriterWatermarks(dependencies, registry).of(application)
+            ? new WriterWatermarks(settings, time, offsets, inputQueues, registry).of(application)
             : List.of();
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
-      QueueBounds bounds = dependencies.log().bounds(queues.get(i));
+      QueueBounds bounds = storage.log().bounds(queues.get(i));
       pages.add(
           new ReadEvents.Page(
               bounds.min(), bounds.max(), events.get(i).packed(), events.get(i).gaps()));
     }
     return new ReadEvents.Answer(
         nowMs,
-        dependencies.clock().servingSinceMs(),
+        clock.servingSinceMs(),
         revision,
         pages,
         tasks,
@@ -182,7 +210,7 @@ final class StreamEventReader {
   }
 
   private boolean hasEvents(ReadEvents.Cursor cursor, QueueId queue) {
-    return cursor.mostEvents() > 0 && dependencies.log().bounds(queue).max() > cursor.from();
+    return cursor.mostEvents() > 0 && storage.log().bounds(queue).max() > cursor.from();
   }
 
   private List<QueueEvents> events(
@@ -192,7 +220,7 @@ final class StreamEventReader {
     int bytes = 0;
     int count = 0;
     // Rotate the first queue; otherwise the last queues would starve behind large messages.
-    int first = queues.isEmpty() ? 0 : dependencies.ids().nextRoundRobin(queues.size());
+    int first = queues.isEmpty() ? 0 : ids.nextRoundRobin(queues.size());
     for (int n = 0;
         n < queues.size() && bytes < ReadEvents.MAX_BYTES && count < ReadEvents.MAX_EVENTS;
         n++) {
@@ -222,7 +250,7 @@ final class StreamEventReader {
     boolean withProperties =
         !cursor.handedOver() && options.withProperties().contains(cursor.name());
     EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
-    PackedEvents events = packer.read(dependencies.log());
+    PackedEvents events = packer.read(storage.log());
     if (!options.acceptsGaps() && !packer.gaps().isEmpty()) {
       throw new StreamRejectedException(
           "topic %s is compacted, and this release of escrowmq-streams cannot read compacted topics"
@@ -230,9 +258,8 @@ final class StreamEventReader {
           "Upgrade escrowmq-streams in application " + application.name() + ".");
     }
     if (!cursor.handedOver()) {
-      dependencies
-          .readContext()
-          .recordDelivery(application.name(), queue.topic(), events.count(), packer.storedBytes());
+      checks.recordDelivery(
+          application.name(), queue.topic(), events.count(), packer.storedBytes());
     }
     return new QueueEvents(events, packer.gaps());
   }
@@ -246,7 +273,7 @@ final class StreamEventReader {
               () ->
                   application
                       .task(name)
-                      .orElseGet(() -> TaskRow.first(name, 0, dependencies.nowMs()))
+                      .orElseGet(() -> TaskRow.first(name, 0, time.nowMs()))
                       .progress());
       if (name.isPartition()) {
         all.add(
@@ -255,9 +282,7 @@ final class StreamEventReader {
       } else {
         all.add(
             new ReadEvents.Standing(
-                name,
-                known,
-                dependencies.log().bounds(new QueueId(name.topic(), name.number())).max()));
+                name, known, storage.log().bounds(new QueueId(name.topic(), name.number())).max()));
       }
     }
     return all;

@@ -1,8 +1,11 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskAssignment;
@@ -30,7 +33,9 @@ final class WriterWatermarks {
    */
   private static final long MAX_SILENT_HOLD_MS = Duration.ofDays(1).toMillis();
 
-  private final StreamEngine.Dependencies dependencies;
+  private final BrokerSettings settings;
+  private final TimeSource time;
+  private final OffsetTable offsetTable;
   private final ApplicationRegistry registry;
   private final InputQueues queues;
   private final List<ApplicationState> applications;
@@ -49,12 +54,19 @@ final class WriterWatermarks {
     }
   }
 
-  WriterWatermarks(StreamEngine.Dependencies dependencies, ApplicationRegistry registry) {
-    this.dependencies = dependencies;
+  WriterWatermarks(
+      BrokerSettings settings,
+      TimeSource time,
+      OffsetTable offsetTable,
+      InputQueues queues,
+      ApplicationRegistry registry) {
+    this.settings = settings;
+    this.time = time;
+    this.offsetTable = offsetTable;
     this.registry = registry;
-    this.queues = new InputQueues(dependencies);
+    this.queues = queues;
     this.applications = registry.all();
-    this.nowMs = dependencies.nowMs();
+    this.nowMs = time.nowMs();
   }
 
   /** Returns one entry for each input of the reader that another application writes. */
@@ -98,7 +110,7 @@ final class WriterWatermarks {
                     Math.max(
                         queues.bounds(it).min(), progress(reader, it).position(TaskRow.SOURCE)))
                 .toArray(),
-            dependencies.steadyMs());
+            time.steadyMs());
   }
 
   private static TaskRow.Progress progress(ApplicationState application, QueueId queue) {
@@ -155,7 +167,7 @@ final class WriterWatermarks {
   private long handedOverMs(ApplicationState writer) {
     ApplicationRow row = writer.row();
     long lowestMs = Long.MAX_VALUE;
-    Map<QueueId, Long> offsets = dependencies.offsets().all(row.name());
+    Map<QueueId, Long> offsets = offsetTable.all(row.name());
     for (String step : row.plan().handOvers()) {
       for (int partition = 0; partition < row.layout().partitions(); partition++) {
         QueueId queue = new QueueId(row.handOverTopic(step), partition);
@@ -164,7 +176,7 @@ final class WriterWatermarks {
                 offsets.getOrDefault(queue, 0L),
                 writer
                     .task(TaskName.partition(partition))
-                    .map(it -> it.progress().position(TaskRow.input(step, dependencies.broker())))
+                    .map(it -> it.progress().position(TaskRow.input(step, settings.name())))
                     .orElse(0L));
         lowestMs = Math.min(lowestMs, queues.firstTimeMs(queue, position, Message::bornTimeMs));
       }

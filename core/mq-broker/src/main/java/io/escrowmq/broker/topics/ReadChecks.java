@@ -1,9 +1,12 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import java.util.function.BiPredicate;
 
 /** The checks that apply to every request for messages. Thread-safe. */
@@ -13,16 +16,22 @@ public final class ReadChecks {
   private final TopicManager topics;
   private final GroupRateLimiter throttle;
   private final BiPredicate<String, String> readsAsStream;
+  private final BrokerAdmissionControl admissionControl;
+  private final BrokerCounters counters;
 
   public ReadChecks(
       GroupTable groups,
       TopicManager topics,
       GroupRateLimiter throttle,
-      BiPredicate<String, String> readsAsStream) {
+      BiPredicate<String, String> readsAsStream,
+      BrokerAdmissionControl admissionControl,
+      BrokerCounters counters) {
     this.groups = groups;
     this.topics = topics;
     this.throttle = throttle;
     this.readsAsStream = readsAsStream;
+    this.admissionControl = admissionControl;
+    this.counters = counters;
   }
 
   public GroupTable groups() {
@@ -88,5 +97,54 @@ public final class ReadChecks {
           "group %s is a stream application, which reads topic %s itself".formatted(group, topic),
           "Consume with another group.");
     }
+  }
+
+  /**
+   * Returns the number of queues that the group may read, or rejects a group that may not read the
+   * topic.
+   */
+  public int readQueues(String group, String topic) {
+    admissionControl.checkOpen();
+    ensure(group);
+    requireConsumable(group, topic);
+    requireNotStreamInput(group, topic);
+    return readable(topic).readQueues();
+  }
+
+  /**
+   * Returns the number of queues in which the group may have in-flight messages, or 0 if the group
+   * or topic does not exist. A group may acknowledge or give back its in-flight messages regardless
+   * of its current read permissions.
+   */
+  public int settleableQueues(String group, String topic) {
+    admissionControl.checkOpen();
+    return groups.contains(group) ? topics.queueCount(topic) : 0;
+  }
+
+  /**
+   * Returns the number of retries after the first attempt before a message of the group becomes a
+   * dead letter.
+   */
+  public int maxRetries(String group) {
+    return groups.maxRetries(group);
+  }
+
+  /**
+   * Whether the group must not pass messages that were deleted unread. An SQL job waits for an
+   * operator to accept the loss.
+   */
+  public boolean stopsAtDeletedMessages(String group, String topic) {
+    return groups.isOfJob(group)
+        && !MessageOrigin.isRetry(topic)
+        && topics.configured(topic).filter(TopicAttributes::isCompacted).isEmpty();
+  }
+
+  public boolean isPaused(String group) {
+    return groups.pauses().contains(group);
+  }
+
+  public void recordDelivery(String group, String topic, int messages, long bytes) {
+    counters.flow.pulled(topic, group, messages, bytes);
+    throttle.recordConsumed(group, messages);
   }
 }

@@ -1,0 +1,104 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.consuming.ResentMessageMover;
+import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.members.DeliveryTracker;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.offsets.DeliveryHorizon;
+import io.escrowmq.broker.offsets.StartOffsets;
+import io.escrowmq.broker.operating.StoredRequestModes;
+import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.topics.GroupRateLimiter;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.function.BiPredicate;
+
+/** Creates and wires the components that serve consumer groups. */
+final class ReadComponents {
+
+  final FilterCompiler filters = new FilterCompiler();
+  final ReadChecks checks;
+  final DeliveryTracker deliveries;
+  final PullService pullService;
+  final MembershipService membershipService;
+  final BrokerOffsetService offsetService;
+  final ResentMessageMover resentMessageMover;
+  private final BrokerCore core;
+  private final StartOffsets startOffsets;
+
+  ReadComponents(
+      BrokerCore core, RedeliveryService redelivery, BiPredicate<String, String> readsAsStream) {
+    this.core = core;
+    TimeSource time = core.runtime().time();
+    checks =
+        new ReadChecks(
+            core.registry().table(),
+            core.topicManager(),
+            new GroupRateLimiter(time),
+            readsAsStream,
+            core.admissionControl(),
+            core.counters());
+    startOffsets =
+        new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
+    deliveries = new DeliveryTracker(time);
+    pullService = createPullService(redelivery);
+    core.offsets().setListener(pullService.changes());
+    membershipService =
+        new MembershipService(core.registry(), core.topicManager(), filters, startOffsets);
+    offsetService = createOffsetService();
+    resentMessageMover =
+        new ResentMessageMover(
+            core.storage(),
+            core.runtime().time(),
+            core.topicManager(),
+            core.offsets(),
+            core.registry().consumers().modes());
+  }
+
+  private PullService createPullService(RedeliveryService redelivery) {
+    StoredRequestModes modes =
+        new StoredRequestModes(
+            core.storage(), core.topicManager(), core.registry().table(), core.audit());
+    PopService popService =
+        new PopService(
+            core.storage(),
+            core.runtime(),
+            core.offsets(),
+            checks,
+            filters,
+            startOffsets,
+            deliveries,
+            redelivery,
+            core.settings(),
+            modes,
+            core.registry().consumers().modes(),
+            core.idGenerator().firstNumber());
+    return new PullService(
+        core.storage(),
+        core.runtime(),
+        core.admissionControl(),
+        core.offsets(),
+        checks,
+        filters,
+        deliveries,
+        core.registry(),
+        popService,
+        core.settings(),
+        core.rewinds().guard());
+  }
+
+  private BrokerOffsetService createOffsetService() {
+    return new BrokerOffsetService(
+        core.storage(),
+        core.topicManager(),
+        core.offsets(),
+        checks,
+        core.rewinds().guard(),
+        startOffsets,
+        new DeliveryHorizon(
+            core.storage(), core.topicManager(), core.offsets(), core.runtime().time()));
+  }
+}

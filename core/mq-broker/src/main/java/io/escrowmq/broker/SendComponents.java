@@ -1,0 +1,120 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.DelayedMessageCanceller;
+import io.escrowmq.broker.sending.DelayedMessageWriter;
+import io.escrowmq.broker.sending.IdempotentMessageWriter;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.MultiMessageTxService;
+import io.escrowmq.broker.sending.RecordBatchSender;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.sending.ReplyForwarder;
+import io.escrowmq.broker.sending.SendBackDeduplicator;
+import io.escrowmq.broker.sending.SendDeduplicator;
+import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.sending.SingleMessageSender;
+import io.escrowmq.broker.sending.TransactionService;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import java.util.function.Supplier;
+
+/** Creates and wires the components that admit and store messages. */
+final class SendComponents {
+
+  final SendRequestEncoder encoder;
+  final MessageAdmission admission;
+  final MessageWriter messageWriter;
+  final DelayedMessageCanceller canceller;
+  final IdempotentMessageWriter keyed;
+  final RedeliveryService redelivery;
+  final SendService service;
+  private final BrokerCore core;
+
+  SendComponents(BrokerCore core, Supplier<BrokerIdentity> identity) {
+    this.core = core;
+    encoder = new SendRequestEncoder(identity);
+    admission = newAdmission(core.idGenerator());
+    messageWriter =
+        new MessageWriter(
+            core.storage(), core.admissionControl(), core.counters().flow.acknowledged());
+    DelayedMessageWriter delayed =
+        new DelayedMessageWriter(messageWriter, core.idGenerator(), core.counters());
+    redelivery =
+        new RedeliveryService(
+            core.runtime(),
+            core.topicManager(),
+            core.registry().table(),
+            messageWriter,
+            encoder,
+            delayed,
+            new SendBackDeduplicator(core.runtime().time()),
+            DeliveryTimes.by(core.settings()),
+            core.counters());
+    canceller =
+        new DelayedMessageCanceller(
+            messageWriter, core.runtime().workers(), core.audit(), core.counters());
+    keyed =
+        new IdempotentMessageWriter(
+            admission, core.runtime(), messageWriter, delayed, core.counters());
+    service = newService(delayed);
+  }
+
+  private SendService newService(DelayedMessageWriter delayed) {
+    SendDeduplicator deduplicator =
+        new SendDeduplicator(core.storage(), core.runtime(), core.idGenerator(), core.counters());
+    TransactionService transactions =
+        new TransactionService(
+            core.coordinator(),
+            core.admissionControl(),
+            core.checks(),
+            core.counters().flow.acknowledged());
+    ReplyForwarder replies =
+        new ReplyForwarder(
+            core.registry().clients(), encoder, core.runtime().time(), core.authority());
+    return new SendService(
+        new SingleMessageSender(
+            core.settings(),
+            core.admissionControl(),
+            core.topicManager(),
+            admission,
+            messageWriter,
+            core.idGenerator(),
+            delayed,
+            canceller,
+            transactions,
+            redelivery,
+            core.audit(),
+            core.counters()),
+        new RecordBatchSender(
+            core.admissionControl(),
+            core.topicManager(),
+            admission,
+            messageWriter,
+            deduplicator,
+            core.counters(),
+            core.settings().limits().maxMessageBytes()),
+        new MultiMessageTxService(
+            core.coordinator().multiMessage(), admission, core.admissionControl(), core.counters()),
+        admission,
+        core.admissionControl(),
+        delayed,
+        keyed,
+        deduplicator,
+        transactions,
+        redelivery,
+        replies,
+        core.audit());
+  }
+
+  MessageAdmission newAdmission(IdGenerator idGenerator) {
+    return new MessageAdmission(
+        core.settings(),
+        core.admissionControl(),
+        core.topicManager(),
+        idGenerator,
+        encoder,
+        core.runtime().time());
+  }
+}

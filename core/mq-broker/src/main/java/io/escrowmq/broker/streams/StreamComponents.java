@@ -1,0 +1,129 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.ClockMonitor;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
+import io.escrowmq.spi.storage.TimeSource;
+
+/** Creates and wires the components that serve stream applications. */
+public final class StreamComponents {
+
+  public final StreamEngine engine;
+  public final StreamDesk admin;
+  private final BrokerSettings settings;
+  private final BlockStorage storage;
+  private final InputQueues inputQueues;
+  private final ApplicationRegistry registry;
+  private final FetchWaiters waiters;
+
+  /** Loads the applications from the store. Blocks. */
+  public StreamComponents(
+      BrokerSettings settings,
+      BlockStorage storage,
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      OffsetTable offsets,
+      ReadChecks checks,
+      MessageAdmission admission,
+      MessageWriter messageWriter,
+      SendRequestEncoder encoder,
+      IdGenerator ids,
+      RedeliveryService redelivery,
+      GroupServices membership,
+      ClockMonitor clock,
+      StoredAuditLog audit,
+      BrokerCounters counters) {
+    this.settings = settings;
+    this.storage = storage;
+    StreamTables tables = new StreamTables(storage);
+    inputQueues = new InputQueues(storage, time, topics);
+    registry =
+        new ApplicationRegistry(
+            settings,
+            storage,
+            time,
+            admissionControl,
+            topics,
+            offsets,
+            checks,
+            admission,
+            membership,
+            tables,
+            inputQueues,
+            audit);
+    waiters = new FetchWaiters();
+    StreamEventReader events = newEventReader(time, admissionControl, offsets, checks, ids, clock);
+    engine =
+        new StreamEngine(
+            settings,
+            storage,
+            time,
+            admissionControl,
+            membership,
+            tables,
+            inputQueues,
+            registry,
+            waiters,
+            events,
+            new StreamCommitter(
+                settings,
+                storage,
+                topics,
+                offsets,
+                admission,
+                messageWriter,
+                encoder,
+                ids,
+                redelivery,
+                tables,
+                counters));
+    admin =
+        new BrokerStreamAdmin(
+            settings,
+            storage,
+            time,
+            admissionControl,
+            offsets,
+            tables,
+            inputQueues,
+            audit,
+            registry,
+            waiters);
+  }
+
+  private StreamEventReader newEventReader(
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      OffsetTable offsets,
+      ReadChecks checks,
+      IdGenerator ids,
+      ClockMonitor clock) {
+    return new StreamEventReader(
+        settings,
+        storage,
+        time,
+        admissionControl,
+        offsets,
+        checks,
+        ids,
+        clock,
+        inputQueues,
+        registry,
+        waiters,
+        new StoreFrontier(storage, time));
+  }
+}
