@@ -43,16 +43,6 @@ public final class MessageLossGuard {
     }
   }
 
-  /** Returns the error for a change of a topic's retention that lacks a confirmation. */
-  public static ApiException unconfirmedRetention(String topic) {
-    return ApiException.conflict(
-        "CONFIRMATION_REQUIRED",
-        "Nothing was changed: the request shortens the retention of %s or changes its compaction"
-            .formatted(topic),
-        "See the effect with preview=true, then repeat the request with confirm=true. Note that"
-            + " 'attributes' replaces all attributes, including those of the retention.");
-  }
-
   /** Rejects the deletion of a group that has members. */
   public static void requireNoMembers(List<String> members) {
     if (!members.isEmpty()) {

@@ -9,7 +9,6 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
-import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.retention.RetentionLoss;
@@ -34,7 +33,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -290,48 +288,12 @@ final class TopicController {
   @PostMapping
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   ResponseEntity<TopicView> create(@RequestBody TopicChangeRequest request) {
-    String name = request.name();
-    if (name == null || name.isBlank()) {
-      throw ApiException.invalid(
-          "'name' is required",
-          "Send a JSON object with 'name', for example {\"name\":\"orders\",\"queues\":4}.");
-    }
-    if (find(name).isPresent()) {
-      throw ApiException.conflict(
-          "TOPIC_EXISTS",
-          "Topic " + name + " already exists",
-          "Change it with PUT /api/v1/topics/" + name + ".");
-    }
-    TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
-    brokers.current().topics().createOrUpdate(created);
+    TopicConfig created = writes().create(request);
     return ResponseEntity.created(
             URI.create(
-                "/api/v1/topics/" + UriUtils.encodePathSegment(name, StandardCharsets.UTF_8)))
+                "/api/v1/topics/"
+                    + UriUtils.encodePathSegment(created.name(), StandardCharsets.UTF_8)))
         .body(view(created));
-  }
-
-  /**
-   * The options of a change that may lose messages.
-   *
-   * @param preview true to report the loss without changing anything
-   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of
-   *     the preview
-   * @param reason the reason, which is kept in the audit log
-   * @param confirm true to apply a change that shortens the retention or changes compaction
-   */
-  record ChangeOptions(
-      @Nullable Boolean preview,
-      @Nullable Long expected,
-      @Nullable String reason,
-      @Nullable Boolean confirm) {
-
-    boolean isPreview() {
-      return Boolean.TRUE.equals(preview);
-    }
-
-    long maxUnread() {
-      return Objects.requireNonNullElse(expected, TopicChanges.NO_LIMIT);
-    }
   }
 
   /**
@@ -381,40 +343,16 @@ final class TopicController {
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicAnswer> put(
-      @PathVariable String name, ChangeOptions options, @RequestBody TopicChangeRequest request) {
-    Optional<TopicConfig> before = find(name);
-    TopicConfig requested = request.applyTo(before.orElse(TopicConfig.of(name, defaultQueues)));
-    TopicChanges.RemovedQueues removed =
-        request.readQueues() == null
-            ? TopicChanges.RemovedQueues.DRAIN
-            : TopicChanges.RemovedQueues.HIDE;
+      @PathVariable String name,
+      TopicChangeOptions options,
+      @RequestBody TopicChangeRequest request) {
+    TopicWriteService.Update update = writes().update(name, request, options);
+    TopicChanges.Effect effect = update.effect();
     if (options.isPreview()) {
-      return ResponseEntity.ok(
-          loss(before.orElse(requested), changes().previewUpdate(requested, removed)));
+      return ResponseEntity.ok(loss(update.before(), effect));
     }
-    if (options.expected() == null && before.isPresent()) {
-      requireConfirmation(before.get(), requested, request, options);
-    }
-    TopicChanges.Effect effect = changes().update(requested, removed, options.maxUnread());
-    MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
-    return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
+    return ResponseEntity.status(update.existed() ? HttpStatus.OK : HttpStatus.CREATED)
         .body(view(effect.topic(), effect.note().orElse(null), null, null));
-  }
-
-  /**
-   * Rejects a change of the retention that can delete messages, unless the request has {@code
-   * confirm=true}. For compatibility with earlier releases, a retention that is set directly in
-   * {@code attributes} needs no confirmation.
-   */
-  private void requireConfirmation(
-      TopicConfig before, TopicConfig after, TopicChangeRequest request, ChangeOptions options) {
-    if (!Boolean.TRUE.equals(options.confirm())
-        && retention().needsConfirmation(before, after)
-        && (request.retention() != null || retention().dropsLongRetention(before, after))) {
-      // A change that the broker would reject is reported as such, not as unconfirmed.
-      changes().previewUpdate(after, TopicChanges.RemovedQueues.DRAIN);
-      throw MessageLossGuard.unconfirmedRetention(before.name());
-    }
   }
 
   private TopicLoss loss(TopicConfig before, TopicChanges.Effect effect) {
@@ -429,8 +367,8 @@ final class TopicController {
         effect.retention().map(it -> retention().loss(it, before, effect.topic())).orElse(null));
   }
 
-  private TopicChanges changes() {
-    return brokers.current().topics().changes();
+  private TopicWriteService writes() {
+    return new TopicWriteService(brokers.current().topics(), retention(), defaultQueues);
   }
 
   private RetentionReport report() {
@@ -442,17 +380,11 @@ final class TopicController {
   @DeleteMapping("/{name}")
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @MergedBy(TopicChangeMerge.class)
-  ResponseEntity<TopicLoss> delete(@PathVariable String name, ChangeOptions options) {
+  ResponseEntity<TopicLoss> delete(@PathVariable String name, TopicChangeOptions options) {
     TopicConfig topic = brokers.topic(name);
-    if (options.isPreview()) {
-      return ResponseEntity.ok(loss(topic, changes().previewDeletion(name)));
-    }
-    TopicChanges.Effect effect = changes().delete(name, options.maxUnread());
-    MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
-    return ResponseEntity.noContent().build();
-  }
-
-  private Optional<TopicConfig> find(String name) {
-    return brokers.current().topics().configured(name);
+    TopicChanges.Effect effect = writes().delete(name, options);
+    return options.isPreview()
+        ? ResponseEntity.ok(loss(topic, effect))
+        : ResponseEntity.noContent().build();
   }
 }

@@ -1,0 +1,145 @@
+package io.escrowmq.server.rest.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.retention.TopicRetentionAdmin;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.ArchiveTier;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+final class TopicWriteServiceTest {
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final TopicChangeOptions PLAIN = new TopicChangeOptions(null, null, null, null);
+  private static final TopicChangeOptions PREVIEW = new TopicChangeOptions(true, null, null, null);
+  private static final TopicChangeOptions CONFIRM = new TopicChangeOptions(null, null, null, true);
+
+  private final ManualTimeSource time = new ManualTimeSource();
+  private final InMemoryStorage storage =
+      InMemoryStorage.openInline(
+          StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
+  private final MessageBroker broker = MessageBroker.start(BrokerSettings.DEFAULT, storage, time);
+  private final TopicWriteService service =
+      new TopicWriteService(
+          broker.topics(),
+          new TopicRetentionAdmin(BrokerSettings.DEFAULT.retention().store(), ArchiveTier.NONE),
+          4);
+
+  @BeforeEach
+  void createTopicWithAMessageInItsLastQueue() {
+    service.create(request("{'name':'orders'}"));
+    broker
+        .sending()
+        .send(
+            new SendRequestBuilder("orders").queue(3).contents("", ByteBuffer.allocate(1)).build())
+        .toCompletableFuture()
+        .join();
+  }
+
+  @AfterEach
+  void close() {
+    broker.close();
+    storage.close();
+  }
+
+  @Test
+  void creationNeedsAnUnusedName() {
+    assertRejected("INVALID_PARAMETER", () -> service.create(request("{'name':' '}")));
+    assertRejected("TOPIC_EXISTS", () -> service.create(request("{'name':'orders','queues':9}")));
+  }
+
+  @Test
+  void anUpdateCreatesAMissingTopicWithTheDefaults() {
+    assertThat(service.update("rates", request("{}"), PLAIN).existed()).isFalse();
+    assertThat(broker.topics().configured("rates")).contains(TopicConfig.of("rates", 4));
+  }
+
+  @Test
+  void removedQueuesWithUnreadMessagesStayReadable() {
+    update("{'queues':2}", PLAIN);
+
+    assertThat(orders().writeQueues()).isEqualTo(2);
+    assertThat(orders().readQueues()).isEqualTo(4);
+  }
+
+  @Test
+  void fewerReadQueuesHideAtMostTheExpectedMessages() {
+    String change = "{'readQueues':2,'writeQueues':2}";
+    assertThat(update(change, PREVIEW).effect().loss().unread()).isEqualTo(1);
+    assertRejected("MORE_THAN_EXPECTED", () -> update(change, expecting(0)));
+
+    update(change, expecting(1));
+
+    assertThat(orders().readQueues()).isEqualTo(2);
+  }
+
+  @Test
+  void aShorterRetentionNeedsAConfirmationOrAnExpectedLoss() {
+    assertRejected("CONFIRMATION_REQUIRED", () -> update("{'retention':{'maxAge':'2h'}}", PLAIN));
+
+    update("{'retention':{'maxAge':'2h'}}", CONFIRM);
+    assertThat(orders().attributes()).containsEntry("reserve.time", "2");
+
+    update("{'retention':{'maxAge':'1h'}}", expecting(0));
+    assertThat(orders().attributes()).containsEntry("reserve.time", "1");
+  }
+
+  @Test
+  void attributesNeedAConfirmationOnlyToDropALongRetention() {
+    update("{'retention':{'maxAge':'90d'}}", PLAIN);
+    assertRejected("CONFIRMATION_REQUIRED", () -> update("{'attributes':{}}", PLAIN));
+
+    update("{'attributes':{'reserve.time':'1'}}", PLAIN);
+
+    assertThat(orders().attributes()).containsEntry("reserve.time", "1");
+  }
+
+  @Test
+  void aDeletionLosesAtMostTheExpectedMessages() {
+    assertThat(service.delete("orders", PREVIEW).loss().unread()).isEqualTo(1);
+    assertRejected("MORE_THAN_EXPECTED", () -> service.delete("orders", expecting(0)));
+
+    service.delete("orders", expecting(1));
+
+    assertThat(broker.topics().configured("orders")).isEmpty();
+  }
+
+  private void assertRejected(String code, ThrowingCallable call) {
+    TopicConfig before = orders();
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.code()).isEqualTo(code));
+    assertThat(orders()).isEqualTo(before);
+  }
+
+  private TopicWriteService.Update update(String json, TopicChangeOptions options) {
+    return service.update("orders", request(json), options);
+  }
+
+  private TopicConfig orders() {
+    return broker.topics().configured("orders").orElseThrow();
+  }
+
+  private static TopicChangeOptions expecting(long unread) {
+    return new TopicChangeOptions(null, unread, null, null);
+  }
+
+  private static TopicChangeRequest request(String json) {
+    return JSON.readValue(json.replace('\'', '"'), TopicChangeRequest.class);
+  }
+}
