@@ -52,10 +52,10 @@ record BatchPayloadBuilder(
 
   private Object of(IncomingMessage message) {
     Class<?> type = element.getParameterType();
-    if (IncomingMessage.isWhole(type)) {
-      return message.as(type).orElseThrow();
+    if (MessageArguments.isWhole(type)) {
+      return MessageArguments.as(message, type).orElseThrow();
     }
-    Message<byte[]> received = message.withHeaders();
+    Message<byte[]> received = MessageArguments.withHeaders(message);
     Object payload = template.get().payload(received, element);
     return withHeaders ? new GenericMessage<>(payload, received.getHeaders()) : payload;
   }

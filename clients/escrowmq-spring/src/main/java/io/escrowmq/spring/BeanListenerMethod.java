@@ -30,7 +30,7 @@ record BeanListenerMethod(InvocableHandlerMethod method, Optional<BatchPayloadBu
       return HandlerMethodValidator.invoke(
           () -> method.invoke(new GenericMessage<>(payloads), payloads));
     }
-    return call(messages.get(0), messages.get(0).withHeaders());
+    return call(messages.get(0), MessageArguments.withHeaders(messages.get(0)));
   }
 
   /**
@@ -41,7 +41,7 @@ record BeanListenerMethod(InvocableHandlerMethod method, Optional<BatchPayloadBu
   @Nullable Object call(IncomingMessage message, Message<?> content) throws Exception {
     List<Object> whole = new ArrayList<>();
     for (MethodParameter parameter : method.getMethodParameters()) {
-      message.as(parameter.getParameterType()).ifPresent(whole::add);
+      MessageArguments.as(message, parameter.getParameterType()).ifPresent(whole::add);
     }
     try {
       return HandlerMethodValidator.invoke(() -> method.invoke(content, whole.toArray()));

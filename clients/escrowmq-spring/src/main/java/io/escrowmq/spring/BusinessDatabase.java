@@ -2,12 +2,8 @@ package io.escrowmq.spring;
 
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
-import io.escrowmq.tables.PooledConnections;
-import io.escrowmq.tables.PooledConnections.Action;
-import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collection;
@@ -18,13 +14,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The application's own database, in whose transactions messages take part. Thread-safe. */
 public final class BusinessDatabase {
@@ -34,6 +23,7 @@ public final class BusinessDatabase {
   private final DataSource source;
   private final TableSchema schema;
   private final @Nullable EscrowTenants tenants;
+  private final DatabaseAccess access;
 
   public BusinessDatabase(DataSource source) {
     this(source, TableSchema.DEFAULT, null);
@@ -43,6 +33,9 @@ public final class BusinessDatabase {
     this.source = source;
     this.schema = schema;
     this.tenants = tenants;
+    this.access =
+        new DatabaseAccess(
+            this, source, schema, tenant -> new BusinessDatabase(tenant, schema, null));
   }
 
   /**
@@ -64,10 +57,6 @@ public final class BusinessDatabase {
     return new BusinessDatabase(source, schema, listed);
   }
 
-  DataSource source() {
-    return source;
-  }
-
   /** Returns the schema of the messaging tables; empty for the connection's default schema. */
   public Optional<String> schema() {
     return schema.name();
@@ -85,138 +74,13 @@ public final class BusinessDatabase {
    */
   public Map<String, BusinessDatabase> tenants() {
     if (tenants == null) {
-      return needsTenant() ? Map.of() : Map.of("", this);
+      return access.needsTenant() ? Map.of() : Map.of("", this);
     }
     Map<String, BusinessDatabase> all = new TreeMap<>();
     for (String name : tenants.names()) {
-      all.put(name, on(new TenantDataSource(tenants, name)));
+      all.put(name, access.on(new TenantDataSource(tenants, name)));
     }
     return all;
-  }
-
-  /** Returns the database of one tenant. */
-  BusinessDatabase on(DataSource tenant) {
-    return new BusinessDatabase(tenant, schema, null);
-  }
-
-  /** Returns the routing data source behind any of Spring's proxies. */
-  Optional<AbstractRoutingDataSource> routing() {
-    DataSource target = source;
-    while (target instanceof DelegatingDataSource proxy && proxy.getTargetDataSource() != null) {
-      target = proxy.getTargetDataSource();
-    }
-    return target instanceof AbstractRoutingDataSource found
-        ? Optional.of(found)
-        : Optional.empty();
-  }
-
-  /** Returns whether the data source cannot connect, because this thread has no tenant. */
-  boolean needsTenant() {
-    Optional<AbstractRoutingDataSource> routing = routing();
-    try {
-      if (routing.isPresent()) {
-        // This call selects the target without taking a connection.
-        boolean unused = routing.get().isWrapperFor(Connection.class);
-      }
-      return false;
-    } catch (SQLException | RuntimeException e) { // any exception of the application's routing
-      log.trace("The routing DataSource has no target for this thread", e);
-      return true;
-    }
-  }
-
-  /**
-   * Runs an action within the current transaction.
-   *
-   * @throws IllegalStateException if the current transaction does not belong to this database
-   */
-  <T> T inTransaction(Action<T> action) throws SQLException {
-    // Read the thread-bound resource before calling getConnection, which may itself bind one.
-    @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
-    boolean own =
-        CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
-    if (!own) {
-      throw wrongDatabase();
-    }
-    Connection connection = DataSourceUtils.getConnection(target(source));
-    try {
-      if (connection.getAutoCommit()) {
-        throw wrongDatabase();
-      }
-      return action.apply(connection);
-    } catch (SQLException | RuntimeException e) {
-      if (SqlErrors.isReadOnly(e) && TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, e));
-      }
-      throw e;
-    } finally {
-      DataSourceUtils.releaseConnection(connection, target(source));
-    }
-  }
-
-  /** Evicts after the rollback, which would otherwise fail and hide the original error. */
-  private record Eviction(Connection connection, Exception failure)
-      implements TransactionSynchronization {
-    @Override
-    public void afterCompletion(int status) {
-      PooledConnections.evictIfReadOnly(connection, failure);
-    }
-  }
-
-  private static IllegalStateException wrongDatabase() {
-    return new IllegalStateException(
-        "the current transaction does not belong to the database that is used for"
-            + " messaging: its transaction manager uses another DataSource. Mark the correct"
-            + " DataSource as @Primary, or send outside the transaction");
-  }
-
-  /**
-   * Returns the data source that transaction managers bind, which is the target behind any
-   * transaction-aware proxy.
-   */
-  static DataSource target(DataSource source) {
-    DataSource target = source;
-    while (target instanceof TransactionAwareDataSourceProxy proxy
-        && proxy.getTargetDataSource() != null) {
-      target = proxy.getTargetDataSource();
-    }
-    return target;
-  }
-
-  /** Runs a repeatable action on a connection of its own, in auto-commit mode. */
-  <T> T withAutoCommit(Action<T> action) throws SQLException {
-    return PooledConnections.withAutoCommit(target(source), action);
-  }
-
-  private <T> T read(Action<T> query) throws SQLException {
-    try (Connection connection = target(source).getConnection()) {
-      PooledConnections.correctAutoCommit(connection);
-      return query.apply(connection);
-    }
-  }
-
-  /** Commits the writes that were made on the transaction's connection after Spring's commit. */
-  void commitBoundConnection() throws SQLException {
-    if (TransactionSynchronizationManager.getResource(target(source))
-            instanceof ConnectionHolder holder
-        && holder.getConnectionHandle() != null
-        && !holder.getConnection().getAutoCommit()) {
-      holder.getConnection().commit();
-    }
-  }
-
-  /**
-   * Runs a query of the catalog. Uses the current transaction if there is one, because senders may
-   * hold all connections of the pool, and otherwise the first tenant.
-   */
-  <T> T inspect(Action<T> query) throws SQLException {
-    if (CurrentTransaction.canCommitWrites()) {
-      return inTransaction(query);
-    }
-    return tenants().values().stream()
-        .findFirst()
-        .orElseThrow(() -> new SQLException("the application has no tenant"))
-        .read(query);
   }
 
   /**
@@ -237,39 +101,6 @@ public final class BusinessDatabase {
     return !all.isEmpty();
   }
 
-  /** Returns whether the function {@code escrowmq_send} exists. */
-  boolean canEnqueue() throws SQLException {
-    String sql =
-        "select 1 from pg_proc where proname = 'escrowmq_send' and pg_function_is_visible(oid)";
-    return inspect(connection -> isPostgres(connection) && returnsRow(connection, sql));
-  }
-
-  /**
-   * Returns the table behind {@code escrowmq_send}, if the application may insert rows directly
-   * instead of calling that function.
-   */
-  Optional<IntakeTable> intake() throws SQLException {
-    // Each tenant's function may fill another table.
-    return listsTenants() || routing().isPresent() || !canEnqueue()
-        ? Optional.empty()
-        : inspect(IntakeTable::find);
-  }
-
-  /** Returns whether the table exists for each of the {@link #tenants}, and can be read. */
-  boolean hasTable(String name) throws SQLException {
-    for (BusinessDatabase tenant : tenants().values()) {
-      if (!tenant.read(connection -> exists(connection, name))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Returns the name of a messaging table for use in SQL. */
-  String qualified(String table) {
-    return schema.qualify(table);
-  }
-
   /**
    * Creates the journal and inbox tables if they are missing.
    *
@@ -286,7 +117,7 @@ public final class BusinessDatabase {
    * @throws SQLException if the database rejects the statements
    */
   public void create(ApplicationTable table) throws SQLException {
-    if (tenants == null && needsTenant()) {
+    if (tenants == null && access.needsTenant()) {
       throw new SQLException(
           "the routing DataSource has no default target, and no EscrowTenants bean lists the"
               + " tenants");
@@ -297,11 +128,11 @@ public final class BusinessDatabase {
   }
 
   private void createIfMissing(ApplicationTable table) throws SQLException {
-    if (hasTable(table.tableName())) {
+    if (access.hasTable(table.tableName())) {
       return;
     }
     try {
-      withAutoCommit(connection -> {
+      access.withAutoCommit(connection -> {
         try (Statement statement = connection.createStatement()) {
           for (String sql : schema.statements(DatabaseVendor.of(connection), table)) {
             statement.execute(sql);
@@ -313,71 +144,13 @@ public final class BusinessDatabase {
     } catch (SQLException e) {
       // Another instance, or another application on this database, may have created the table
       // concurrently.
-      if (!hasTable(table.tableName())) {
+      if (!access.hasTable(table.tableName())) {
         throw e;
       }
     }
   }
 
-  /** Returns whether the table exists, and has a row that meets an SQL condition. */
-  boolean hasRow(String table, String condition) throws SQLException {
-    return read(connection ->
-        exists(connection, table)
-            && returnsRow(connection, "select 1 from " + qualified(table) + " where " + condition));
-  }
-
-  /** Returns whether the table exists, and throws if the application may not read it. */
-  boolean exists(Connection connection, String table) throws SQLException {
-    if (isAbsentFromCatalog(connection, table)) {
-      return false;
-    }
-    try {
-      returnsRow(connection, "select 1 from " + qualified(table) + " where 1 = 0");
-      return true;
-    } catch (SQLException e) {
-      if (SqlErrors.isMissingTable(e)) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  /** Avoids a failed query, which PostgreSQL and MariaDB's driver would log. */
-  private boolean isAbsentFromCatalog(Connection connection, String table) throws SQLException {
-    if (isPostgres(connection)) {
-      return returnsRow(
-          connection, "select 1 where to_regclass('" + qualified(table) + "') is null");
-    }
-    String container = schema().map(name -> "'" + name + "'").orElse("database()");
-    return product(connection).matches("MySQL|MariaDB")
-        && !returnsRow(
-            connection,
-            "select 1 from information_schema.tables where table_schema = "
-                + container
-                + " and table_name = '"
-                + table
-                + "'");
-  }
-
-  /** Returns a connection's URL and user, by either of which a proxy may select the database. */
-  static String login(Connection connection) throws SQLException {
-    return connection.getMetaData().getURL() + " " + connection.getMetaData().getUserName();
-  }
-
-  private static boolean returnsRow(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setMaxRows(1);
-      try (ResultSet rows = statement.executeQuery(sql)) {
-        return rows.next();
-      }
-    }
-  }
-
-  private static boolean isPostgres(Connection connection) throws SQLException {
-    return product(connection).startsWith("PostgreSQL");
-  }
-
-  private static String product(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseProductName();
+  DatabaseAccess access() {
+    return access;
   }
 }

@@ -24,7 +24,7 @@ final class CallbackIsolator implements TransactionSynchronization {
 
   /** Whether a callback belongs to the application or another library. */
   static boolean isForeign(TransactionSynchronization callback) {
-    return !callback.getClass().getPackageName().equals(CallbackIsolator.class.getPackageName());
+    return !callback.getClass().getName().startsWith("io.escrowmq.spring.internal.");
   }
 
   /** Assigns the new callbacks of the current transaction to a message. */

@@ -73,7 +73,7 @@ final class DatabasePaths implements CommitPath, AutoCloseable {
   @Override
   public void commitLateRows() throws SQLException {
     if (mode != TransactionMode.AFTER_COMMIT) {
-      database.commitBoundConnection();
+      database.access().commitBoundConnection();
     }
   }
 
@@ -86,7 +86,7 @@ final class DatabasePaths implements CommitPath, AutoCloseable {
     try {
       if (!database.tenants().isEmpty()
           && selected().mode() == TransactionMode.HALF
-          && !database.hasTable(JournalTable.NAME)) {
+          && !database.access().hasTable(JournalTable.NAME)) {
         throw new IllegalStateException(NO_JOURNAL);
       }
     } catch (SQLException | IllegalStateException e) {
@@ -127,7 +127,7 @@ final class DatabasePaths implements CommitPath, AutoCloseable {
           case HALF -> new Selection(mode, half);
           case AFTER_COMMIT -> new Selection(mode, afterCommit);
           case ENQUEUE -> enqueue();
-          case AUTO -> database.canEnqueue() ? enqueue() : halfIfInstalled();
+          case AUTO -> database.access().canEnqueue() ? enqueue() : halfIfInstalled();
         };
     if (selection.compareAndSet(null, made)) {
       log.info(
@@ -138,13 +138,15 @@ final class DatabasePaths implements CommitPath, AutoCloseable {
   }
 
   private Selection enqueue() throws SQLException {
-    EnqueuePath path = new EnqueuePath(database, database.intake());
+    EnqueuePath path = new EnqueuePath(database, IntakeTable.of(database));
     return new Selection(TransactionMode.ENQUEUE, () -> path);
   }
 
   /** Leaves the choice open while the database supports neither mode. */
   private Selection halfIfInstalled() throws SQLException {
-    if (!database.inspect(connection -> database.exists(connection, JournalTable.NAME))) {
+    if (!database
+        .access()
+        .inspect(connection -> database.access().exists(connection, JournalTable.NAME))) {
       throw new IllegalStateException(NO_JOURNAL);
     }
     return new Selection(TransactionMode.HALF, half);

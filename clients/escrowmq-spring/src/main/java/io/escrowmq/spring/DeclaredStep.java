@@ -27,8 +27,9 @@ record DeclaredStep(
 
   /** Returns the step's transactions, each with the settings of the method that it calls. */
   LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
-    MethodTransaction usual = database.defaultTransaction();
-    Fence fence = database.database().schema().map(Fence::inSchema).orElseGet(Fence::create);
+    MethodTransaction usual = database.transactions().defaultTransaction();
+    Fence fence =
+        database.transactions().database().schema().map(Fence::inSchema).orElseGet(Fence::create);
     return new LocalTransactions() {
       @Override
       public Fence fence() {

@@ -99,7 +99,8 @@ record DeclaredTransaction(
     outer.setQualifier(attribute.getQualifier());
     outer.setLabels(attribute.getLabels());
     requireIsolationSupport(manager, outer);
-    return new MethodTransaction(database.database(), manager, outer, usesSavepoint(manager));
+    return new MethodTransaction(
+        database.transactions().database(), manager, outer, usesSavepoint(manager));
   }
 
   /**
@@ -225,11 +226,12 @@ record DeclaredTransaction(
   }
 
   private PlatformTransactionManager managerFor(OnceInDatabase database) {
-    PlatformTransactionManager usual = database.defaultTransaction().manager();
+    PlatformTransactionManager usual = database.transactions().defaultTransaction().manager();
     TransactionManager wanted = manager().orElse(usual);
     if (wanted instanceof PlatformTransactionManager blocking
         && (blocking.equals(usual)
-            || TransactionManagerSelector.mayCommit(blocking, database.database()))) {
+            || TransactionManagerSelector.mayCommit(
+                blocking, database.transactions().database()))) {
       return blocking;
     }
     throw refusal(

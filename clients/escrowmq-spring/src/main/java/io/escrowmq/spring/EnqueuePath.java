@@ -64,7 +64,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table)
               + " escrowmq.client.transactions to half or outbox");
     }
     try {
-      return database.inTransaction(writing);
+      return database.access().inTransaction(writing);
     } catch (SQLException e) {
       throw new SendFailedException(
           message + " was not accepted by escrowmq_send: " + e.getMessage(), e);
@@ -79,7 +79,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table)
     try (PreparedStatement statement = connection.prepareStatement(SEND)) {
       statement.setString(1, message.topic());
       statement.setBytes(2, message.bytes());
-      statement.setString(3, IntakeTable.keys(message));
+      statement.setString(3, message.joinedKeys());
       statement.setString(4, message.tag());
       setHeaders(statement, 5, message.headers());
       statement.setString(7, message.orderingKey());

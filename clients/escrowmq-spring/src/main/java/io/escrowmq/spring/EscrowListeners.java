@@ -135,7 +135,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     if (shared != null && shared.address().equals(servers)) {
       return shared;
     }
-    ownClient = new SharedClient(servers, Outboxes.UNNAMED);
+    ownClient = new SharedClient(servers, SharedClient.UNNAMED);
     return ownClient;
   }
 
@@ -260,7 +260,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private Optional<String> databaseProblem() {
     return scanner.listeners().stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
-        ? Optional.ofNullable(database.getIfAvailable()).flatMap(OnceInDatabase::trouble)
+        ? Optional.ofNullable(database.getIfAvailable())
+            .flatMap(once -> once.transactions().trouble())
         : Optional.empty();
   }
 

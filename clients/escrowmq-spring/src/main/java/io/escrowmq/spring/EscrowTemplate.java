@@ -111,9 +111,10 @@ public class EscrowTemplate {
   private GenericMessage<byte[]> replyTo(MessageDraft request, Duration timeout) {
     IncomingMessage answer =
         new IncomingMessage(
-            observations.sending(
-                request, outbox.group(), observed -> outbox.request(observed, timeout)));
-    return new GenericMessage<>(answer.body(), answer.properties());
+            new MessageContent(
+                observations.sending(
+                    request, outbox.group(), observed -> outbox.request(observed, timeout))));
+    return new GenericMessage<>(answer.body(), answer.content().properties());
   }
 
   /**

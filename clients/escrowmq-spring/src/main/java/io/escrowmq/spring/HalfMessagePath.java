@@ -113,19 +113,21 @@ final class HalfMessagePath implements CommitPath {
   }
 
   private String readDefaultGroup() {
-    if (database.needsTenant()) {
+    if (database.access().needsTenant()) {
       throw new SetupException(
           "The application has no name, and no default tenant from which a name could be derived",
           "Set spring.application.name or escrowmq.client.group.");
     }
     try {
-      return Outboxes.UNNAMED + "-" + nameOf(database);
+      return SharedClient.UNNAMED + "-" + nameOf(database);
     } catch (SQLException e) {
       throw HalfTransaction.journalFailure(e);
     }
   }
 
   private String nameOf(BusinessDatabase tenant) throws SQLException {
-    return tenant.withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
+    return tenant
+        .access()
+        .withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
   }
 }

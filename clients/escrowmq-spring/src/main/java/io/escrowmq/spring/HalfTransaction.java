@@ -77,7 +77,8 @@ final class HalfTransaction implements CommitPath.Participant {
     // An early hold needs a manager that announces the commit, where an expired hold is replaced.
     boolean holdEarly = last == null && transaction.isPresent();
     try {
-      unheld.add(database.inTransaction(connection -> write(connection, message, holdEarly)));
+      unheld.add(
+          database.access().inTransaction(connection -> write(connection, message, holdEarly)));
       ordered |= message.orderingKey() != null;
     } catch (SQLException e) {
       throw journalFailure(e);
@@ -113,7 +114,7 @@ final class HalfTransaction implements CommitPath.Participant {
     try {
       if (!rows.isEmpty() && isGlobal()) {
         // JTA may have released the connection on which the rows were written.
-        database.inTransaction(connection -> holdSurvivors(connection, rows));
+        database.access().inTransaction(connection -> holdSurvivors(connection, rows));
       } else if (!rows.isEmpty()) {
         holdSurvivors(rows.get(0).connection(), rows);
       }

@@ -112,7 +112,7 @@ record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean, Method
         .map(declared -> declared.withRowIn(database))
         .orElseGet(() -> {
           rejectRetryInTransaction();
-          return database.defaultTransaction();
+          return database.transactions().defaultTransaction();
         });
   }
 

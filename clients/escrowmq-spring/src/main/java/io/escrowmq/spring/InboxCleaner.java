@@ -120,7 +120,8 @@ public final class InboxCleaner implements SmartLifecycle {
 
   private void delete(String group, String tenantName, BusinessDatabase tenant, Horizon horizon) {
     try {
-      deletedRows.addAndGet(inbox.clean(tenant.source(), group, horizon.currentAge().plus(margin)));
+      deletedRows.addAndGet(
+          inbox.clean(tenant.access().source(), group, horizon.currentAge().plus(margin)));
     } catch (SQLException | RuntimeException e) { // one tenant must not stop the others
       onFailure("group " + group + (tenantName.isEmpty() ? "" : " and tenant " + tenantName), e);
     }

@@ -4,14 +4,9 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
-import org.springframework.messaging.Message;
-import org.springframework.messaging.support.GenericMessage;
 
 /**
  * A message that a listener receives. The listener method may take it in addition to the payload.
@@ -20,15 +15,11 @@ import org.springframework.messaging.support.GenericMessage;
 public final class IncomingMessage {
 
   private final Received message;
+  private final MessageContent content;
 
-  /**
-   * The message as the official client's {@code MessageExt}, created on demand. Once it exists,
-   * topic, body and headers are read from it, because an interceptor may have modified them.
-   */
-  private @Nullable OfficialMessage official;
-
-  IncomingMessage(Received message) {
-    this.message = message;
+  IncomingMessage(MessageContent content) {
+    this.message = content.received();
+    this.content = content;
   }
 
   /**
@@ -41,12 +32,12 @@ public final class IncomingMessage {
 
   /** Returns the topic. */
   public String topic() {
-    return official == null ? message.topic() : official.topic();
+    return content.topic();
   }
 
   /** Returns the payload bytes. */
   public byte[] body() {
-    return official == null ? Wire.stored(message).decompressWithAnyCodec() : official.body();
+    return content.body();
   }
 
   /** See {@link OutgoingMessage#tag}. */
@@ -99,9 +90,7 @@ public final class IncomingMessage {
 
   /** Returns a header that the sender or a server has set. */
   public Optional<String> header(String name) {
-    return official == null
-        ? message.property(name)
-        : Optional.ofNullable(official.properties().get(name));
+    return content.header(name);
   }
 
   /** Returns the number of this delivery to the group, starting at 1. */
@@ -114,46 +103,8 @@ public final class IncomingMessage {
     return message.sentAt();
   }
 
-  Received received() {
-    return message;
-  }
-
-  /**
-   * Returns the official client's form of the message. Call only if {@link
-   * OfficialClientDetector#IS_PRESENT}.
-   */
-  OfficialMessage official() {
-    if (official == null) {
-      official = new OfficialMessage(message);
-    }
-    return official;
-  }
-
-  /** Returns the message properties as headers. */
-  Map<String, Object> properties() {
-    return Collections.unmodifiableMap(
-        official == null
-            ? PropertyCodec.all(Wire.stored(message).properties())
-            : official.properties());
-  }
-
-  /** Returns a Spring message with the body and the {@link ReceivedHeaders}. */
-  Message<byte[]> withHeaders() {
-    return new GenericMessage<>(body(), new ReceivedHeaders(this));
-  }
-
-  /** Returns whether the type represents a whole message rather than a payload. */
-  static boolean isWhole(Class<?> type) {
-    return type == IncomingMessage.class
-        || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
-  }
-
-  /** Returns this message as an argument of the given type; empty if the type is a payload type. */
-  Optional<Object> as(Class<?> type) {
-    if (OfficialClientDetector.IS_PRESENT && OfficialMessage.fits(type)) {
-      return Optional.of(official().message());
-    }
-    return type.isInstance(this) ? Optional.of(this) : Optional.empty();
+  MessageContent content() {
+    return content;
   }
 
   @Override

@@ -78,7 +78,7 @@ public final class IntakeMonitor implements SmartInitializingSingleton, AutoClos
 
   private Optional<String> problemOf(String tenant, BusinessDatabase database) {
     try {
-      return database.withAutoCommit(connection -> stallIn(tenant, connection));
+      return database.access().withAutoCommit(connection -> stallIn(tenant, connection));
     } catch (SQLException e) {
       return Optional.of("The table escrow_intake cannot be checked: " + e.getMessage());
     }

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert
@@ -114,7 +113,7 @@ record IntakeTable(
         && message.headers().size() <= MAX_HEADERS
         && message.headers().keySet().stream().noneMatch(name -> SPECIAL.matcher(name).matches())
         && Stream.of(
-                Stream.of(keys(message), message.tag(), message.orderingKey()),
+                Stream.of(message.joinedKeys(), message.tag(), message.orderingKey()),
                 message.headers().keySet().stream(),
                 message.headers().values().stream())
             .flatMap(texts -> texts)
@@ -153,7 +152,7 @@ record IntakeTable(
     statement.setString(1, message.topic());
     statement.setBytes(2, message.bytes());
     if (!isBare(message)) {
-      statement.setString(3, keys(message));
+      statement.setString(3, message.joinedKeys());
       statement.setString(4, message.tag());
       statement.setString(5, message.orderingKey());
       EnqueuePath.setHeaders(statement, 6, message.headers());
@@ -173,8 +172,16 @@ record IntakeTable(
     }
   }
 
-  /** Returns the keys as one string; null if there are none. */
-  static @Nullable String keys(MessageDraft message) {
-    return message.keys().isEmpty() ? null : String.join(" ", message.keys());
+  /**
+   * Returns the table behind {@code escrowmq_send}, if the application may insert rows directly
+   * instead of calling that function.
+   */
+  static Optional<IntakeTable> of(BusinessDatabase database) throws SQLException {
+    // Each tenant's function may fill another table.
+    return database.listsTenants()
+            || database.access().routing().isPresent()
+            || !database.access().canEnqueue()
+        ? Optional.empty()
+        : database.access().inspect(IntakeTable::find);
   }
 }

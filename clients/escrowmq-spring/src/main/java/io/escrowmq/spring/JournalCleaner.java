@@ -78,13 +78,17 @@ final class JournalCleaner {
   }
 
   private void clean(BusinessDatabase database, long cutoffMs) throws SQLException {
-    Set<String> ids = database.withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
+    Set<String> ids =
+        database.access().withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
     List<String> page = List.of(keys.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
       page =
-          database.withAutoCommit(it ->
-              new JournalTable(database, it).keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
+          database
+              .access()
+              .withAutoCommit(it ->
+                  new JournalTable(database, it)
+                      .keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
       // The brokers are asked after the rows are read: a committed row's message is held by then.
       List<String> obsolete =
           decided(
@@ -93,7 +97,7 @@ final class JournalCleaner {
                       keys.isOlder(key, cutoffMs)
                           && ids.contains(JournalKeys.journalId(key).orElseThrow()))
                   .toList());
-      database.withAutoCommit(connection -> delete(database, connection, obsolete));
+      database.access().withAutoCommit(connection -> delete(database, connection, obsolete));
     } while (page.size() == PAGE_ROWS);
   }
 

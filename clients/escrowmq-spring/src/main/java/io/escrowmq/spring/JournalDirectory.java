@@ -51,7 +51,7 @@ final class JournalDirectory {
   JournalDirectory(BusinessDatabase database) {
     this.database = database;
     this.journal = database.schema().map(Journal::inSchema).orElseGet(Journal::create);
-    this.hasTenants = database.listsTenants() || database.routing().isPresent();
+    this.hasTenants = database.listsTenants() || database.access().routing().isPresent();
   }
 
   /**
@@ -63,11 +63,13 @@ final class JournalDirectory {
     Map<String, BusinessDatabase> all = new LinkedHashMap<>(database.tenants());
     if (!database.listsTenants()) {
       database
+          .access()
           .routing()
           .ifPresent(routing ->
               routing
                   .getResolvedDataSources()
-                  .forEach((key, target) -> all.put("target " + key, database.on(target))));
+                  .forEach(
+                      (key, target) -> all.put("target " + key, database.access().on(target))));
     }
     return all;
   }
@@ -109,10 +111,12 @@ final class JournalDirectory {
             candidates()
                 .forEach((tenant, candidate) -> {
                   try {
-                    candidate.withAutoCommit(connection -> {
-                      JournalTable table = new JournalTable(database, connection);
-                      return addressOf(table).equals(address) ? name(table) : "";
-                    });
+                    candidate
+                        .access()
+                        .withAutoCommit(connection -> {
+                          JournalTable table = new JournalTable(database, connection);
+                          return addressOf(table).equals(address) ? name(table) : "";
+                        });
                   } catch (SQLException e) {
                     log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
                   }
@@ -158,7 +162,7 @@ final class JournalDirectory {
 
   /** Returns whether the database has a journal with the row of a transaction. */
   boolean hasRows(BusinessDatabase candidate) throws SQLException {
-    return candidate.hasRow(JournalTable.NAME, "state <> 'J'");
+    return candidate.access().hasRow(JournalTable.NAME, "state <> 'J'");
   }
 
   /** Answers a check-back. */
@@ -198,6 +202,7 @@ final class JournalDirectory {
       try {
         candidate
             .getValue()
+            .access()
             .withAutoCommit(it -> outcomeIn(candidate.getKey(), it, key))
             .ifPresent(answers::add);
       } catch (SQLException e) {

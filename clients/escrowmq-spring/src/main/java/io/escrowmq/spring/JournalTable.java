@@ -45,7 +45,7 @@ final class JournalTable {
   JournalTable(BusinessDatabase database, Connection connection) throws SQLException {
     String product = connection.getMetaData().getDatabaseProductName();
     this.connection = connection;
-    this.table = database.qualified(NAME);
+    this.table = database.access().qualified(NAME);
     this.schema = database.schema();
     this.postgres = product.startsWith("PostgreSQL");
     if (postgres) {
@@ -68,7 +68,7 @@ final class JournalTable {
 
   /** See {@link BusinessDatabase#login}; MySQL's driver needs a round trip. */
   String login() throws SQLException {
-    return BusinessDatabase.login(connection);
+    return DatabaseAccess.login(connection);
   }
 
   /** Returns the database and schema of the table. */

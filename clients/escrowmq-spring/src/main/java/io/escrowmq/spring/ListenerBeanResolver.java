@@ -67,7 +67,9 @@ record ListenerBeanResolver(BeanFactory beans) {
         official.failed(
             new FailedDelivery(
                 error.group(),
-                OfficialClientDetector.IS_PRESENT ? error.message().official().message() : null,
+                OfficialClientDetector.IS_PRESENT
+                    ? error.message().content().official().message()
+                    : null,
                 error.attempt(),
                 error.failure(),
                 error.usual()));
@@ -82,7 +84,7 @@ record ListenerBeanResolver(BeanFactory beans) {
 
     @Override
     public MessageExt get(int index) {
-      return messages.get(index).official().message();
+      return messages.get(index).content().official().message();
     }
 
     @Override

@@ -129,7 +129,7 @@ record ListenerFactory(
       return (messages, attempt) -> unfenced.call(() -> method.call(messages));
     }
     return (messages, attempt) ->
-        inbox.call(transaction, method, config.group(), messages, attempt);
+        inbox.transactions().call(transaction, method, config.group(), messages, attempt);
   }
 
   private String resolved(String text) {

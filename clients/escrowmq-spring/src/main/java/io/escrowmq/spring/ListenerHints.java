@@ -36,7 +36,7 @@ final class ListenerHints implements ReflectiveProcessor {
       hints.registerMethod(ValidatingHandlerMethod.RESOLVE_ARGUMENTS, ExecutableMode.INVOKE);
       Arrays.stream(method.getParameters())
           .filter(one ->
-              !IncomingMessage.isWhole(one.getType())
+              !MessageArguments.isWhole(one.getType())
                   && !one.isAnnotationPresent(Header.class)
                   && !one.isAnnotationPresent(Headers.class))
           .forEach(one -> json.registerReflectionHints(hints, one.getParameterizedType()));

@@ -72,7 +72,8 @@ final class ListenerInvoker {
 
   /** Processes messages, and throws if the application fails. */
   void call(List<Received> received) throws Exception {
-    List<IncomingMessage> messages = received.stream().map(IncomingMessage::new).toList();
+    List<IncomingMessage> messages =
+        received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
     if (sharing != null && messages.size() > 1) {
       sharing.process(messages, this::processShared);
       return;
@@ -116,7 +117,7 @@ final class ListenerInvoker {
   /** The verdict is not needed, because the inbox would skip a retry. */
   private void reportAfterCommit(
       IncomingMessage message, Throwable failure, ListenerAttempt attempt) {
-    attempt.withLogContext(() -> verdict(message.received(), failure, true, false));
+    attempt.withLogContext(() -> verdict(message.content().received(), failure, true, false));
   }
 
   private void process(List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception {
@@ -125,8 +126,8 @@ final class ListenerInvoker {
         collaborators
             .observations()
             .receiving(first, listenerConfig.group(), () -> invokeChain(messages, attempt, 0));
-    if (answer != null && messages.size() == 1 && first.received().isRequest()) {
-      reply(first.received(), answer);
+    if (answer != null && messages.size() == 1 && first.content().received().isRequest()) {
+      reply(first.content().received(), answer);
     }
   }
 
@@ -220,7 +221,7 @@ final class ListenerInvoker {
               .handle(
                   new ReceiveError(
                       listenerConfig.group(),
-                      new IncomingMessage(message),
+                      new IncomingMessage(new MessageContent(message)),
                       attempt,
                       failure,
                       defaultStep));

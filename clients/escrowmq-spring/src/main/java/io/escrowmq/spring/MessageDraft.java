@@ -75,7 +75,7 @@ record MessageDraft(
 
   private Outgoing outgoing(byte[] content) {
     Outgoing message = with(Outgoing.to(topic, content), PropertyCodec.TAG, tag);
-    message = with(message, PropertyCodec.KEYS, IntakeTable.keys(this));
+    message = with(message, PropertyCodec.KEYS, joinedKeys());
     message = with(message, PropertyCodec.ORDERING_KEY, orderingKey);
     message = with(message, PropertyCodec.ID, id);
     message = priority == null ? message : message.priority(priority);
@@ -119,5 +119,10 @@ record MessageDraft(
   @Override
   public String toString() {
     return "a message to " + topic + (keys.isEmpty() ? "" : " with the keys " + keys);
+  }
+
+  /** Returns the keys as one string; null if there are none. */
+  @Nullable String joinedKeys() {
+    return keys.isEmpty() ? null : String.join(" ", keys);
   }
 }

@@ -44,7 +44,7 @@ record MethodTransaction(
     T result;
     try {
       requireIsolation(status);
-      result = database.inTransaction(connection -> runWatched(work, connection));
+      result = database.access().inTransaction(connection -> runWatched(work, connection));
       SilentRollbackDetector.verifiedSoFar();
     } catch (Failure e) {
       rollBack(status, e.cause);

@@ -19,7 +19,7 @@ record ObservingStepInterceptor(ObservationRegistry registry, List<ReceiveInterc
 
   @Override
   public void intercept(Command command, Callable<Result> next) throws Exception {
-    IncomingMessage message = new IncomingMessage(command.message());
+    IncomingMessage message = new IncomingMessage(new MessageContent(command.message()));
     if (registry.isNoop()) {
       proceed(0, message, next::call);
       return;

@@ -84,6 +84,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private OutboxReceipt insert(MessageDraft message) {
     try {
       return database
+          .access()
           .inTransaction(
               connection -> table.sendIfServed(connection, message.outgoing(), this::isServed))
           .orElseThrow(() ->
@@ -171,7 +172,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     tenants.forEach((name, tenant) -> {
       Place place = placeByTenant.get(name);
       if (place != null) {
-        tables.computeIfAbsent(place, unused -> new ServedTable(name, tenant.source()));
+        tables.computeIfAbsent(place, unused -> new ServedTable(name, tenant.access().source()));
       }
     });
     Map<String, List<ServedTable>> index = new HashMap<>();
@@ -182,10 +183,12 @@ final class OutboxPath implements CommitPath, AutoCloseable {
 
   private void locate(String name, BusinessDatabase tenant) {
     try {
-      if (selected || tenant.hasRow(TABLE, "1 = 1")) {
+      if (selected || tenant.access().hasRow(TABLE, "1 = 1")) {
         placeByTenant.put(
             name,
-            tenant.withAutoCommit(it -> new Place(table.location(it), BusinessDatabase.login(it))));
+            tenant
+                .access()
+                .withAutoCommit(it -> new Place(table.location(it), DatabaseAccess.login(it))));
       } else {
         placeByTenant.remove(name);
       }

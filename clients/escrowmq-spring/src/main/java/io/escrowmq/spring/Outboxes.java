@@ -5,9 +5,6 @@ import java.util.Optional;
 /** Creates an application's {@link Outbox}. */
 public final class Outboxes {
 
-  /** The application's name in client and group names, if the settings name no group. */
-  static final String UNNAMED = "application";
-
   private Outboxes() {}
 
   /**
@@ -33,7 +30,8 @@ public final class Outboxes {
   public static Outbox create(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
     SharedClient client =
-        new SharedClient(address, settings.group().orElse(UNNAMED), settings.compressBatches());
+        new SharedClient(
+            address, settings.group().orElse(SharedClient.UNNAMED), settings.compressBatches());
     PlainSender plain = new PlainSender(client);
     if (database.isPresent()) {
       return new Outbox(plain, new DatabasePaths(plain, settings, database.get()), settings);

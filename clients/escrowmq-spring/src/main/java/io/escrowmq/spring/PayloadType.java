@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.messaging.Message;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -85,5 +86,13 @@ final class PayloadType extends MethodParameter {
   @Override
   public PayloadType clone() {
     return new PayloadType(this);
+  }
+
+  /** Returns the type name of a payload class; empty for arrays and the classes of the JDK. */
+  static Optional<String> nameOf(Class<?> type) {
+    Class<?> named = type.isAnonymousClass() ? type.getSuperclass() : ClassUtils.getUserClass(type);
+    return named.isArray() || named.getPackageName().startsWith("java.")
+        ? Optional.empty()
+        : Optional.of(named.getSimpleName());
   }
 }

@@ -2,8 +2,10 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Sent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -12,7 +14,7 @@ record PlainSender(SharedClient client) {
 
   SendReceipt send(MessageDraft draft) {
     try {
-      return SendReceipt.of(draft, client.get().send(draft.outgoing()));
+      return receipt(draft, client.get().send(draft.outgoing()));
     } catch (ClientException | IllegalArgumentException | IllegalStateException e) {
       throw failed(draft, e);
     }
@@ -31,7 +33,7 @@ record PlainSender(SharedClient client) {
               .sendPaced(draft.outgoing())
               .handle((sent, failure) ->
                   failure == null
-                      ? stored.complete(SendReceipt.of(draft, sent))
+                      ? stored.complete(receipt(draft, sent))
                       : stored.completeExceptionally(failed(draft, failure)));
     } catch (IllegalArgumentException | IllegalStateException e) {
       stored.completeExceptionally(failed(draft, e));
@@ -84,5 +86,13 @@ record PlainSender(SharedClient client) {
     return new SendFailedException(
         draft + " is not known to be stored (" + client.address() + "): " + cause.getMessage(),
         cause);
+  }
+
+  private static SendReceipt receipt(MessageDraft message, Sent sent) {
+    return new SendReceipt(
+        sent.id(),
+        message.deliverAt() == null
+            ? Optional.of(new SendReceipt.Place(sent.broker(), sent.queue(), sent.offset()))
+            : Optional.empty());
   }
 }

@@ -31,7 +31,7 @@ final class ReceivedHeaders extends MessageHeaders {
     localId = super.getId();
     localTimestamp = super.getTimestamp();
     Map<String, Object> headers = getRawHeaders();
-    headers.putAll(message.properties());
+    headers.putAll(message.content().properties());
     if (headers.keySet().containsAll(DELIVERY_HEADERS)
         && MESSAGE_ID.matcher("" + headers.get("messageId")).matches()) {
       // Older releases forward a received message with the headers of that delivery.
@@ -61,7 +61,7 @@ final class ReceivedHeaders extends MessageHeaders {
         headers.get(ADDED) instanceof Map<?, ?> delivery
             && Objects.equals(delivery.get(name), headers.get(name));
     if (name.equals(EscrowHandler.TYPE_HEADER)) {
-      return copied && TypeDispatcher.nameOf(toSend.getPayload().getClass()).isPresent();
+      return copied && PayloadType.nameOf(toSend.getPayload().getClass()).isPresent();
     }
     return copied || name.equals(ADDED);
   }

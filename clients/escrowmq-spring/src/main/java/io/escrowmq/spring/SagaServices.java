@@ -87,8 +87,9 @@ public final class SagaServices implements SmartLifecycle {
     if (database == null) {
       steps.forEach(it -> running.put("step " + it.step().name(), sagas.serve(it.step())));
     } else {
-      prepare(database.database());
-      StepConnectionLimit limit = StepConnectionLimit.of(database.database().source(), steps);
+      prepare(database.transactions().database());
+      StepConnectionLimit limit =
+          StepConnectionLimit.of(database.transactions().database().access().source(), steps);
       for (DeclaredStep declared : steps) {
         running.put(
             "step " + declared.step().name(),
@@ -135,7 +136,7 @@ public final class SagaServices implements SmartLifecycle {
     try {
       if (createsTables.allows(database)) {
         database.create(ApplicationTable.STEP);
-      } else if (!database.hasTable("escrow_step")) {
+      } else if (!database.access().hasTable("escrow_step")) {
         log.error(
             "The table escrow_step is missing, and @SagaStep methods fail until it exists:"
                 + " './mq ddl --vendor VENDOR' prints its"

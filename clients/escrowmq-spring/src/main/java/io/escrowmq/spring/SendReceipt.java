@@ -1,6 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.light.Sent;
 import java.util.Optional;
 
 /**
@@ -21,12 +20,4 @@ public record SendReceipt(String messageId, Optional<Place> place) {
    * @param offset the message's offset in that queue
    */
   public record Place(String broker, int queue, long offset) {}
-
-  static SendReceipt of(MessageDraft message, Sent sent) {
-    return new SendReceipt(
-        sent.id(),
-        message.deliverAt() == null
-            ? Optional.of(new Place(sent.broker(), sent.queue(), sent.offset()))
-            : Optional.empty());
-  }
 }

@@ -38,7 +38,7 @@ record SentPayload(ByteBuffer body, SentHeaders headers) {
           "no message converter can serialize a " + payload.getClass().getName());
     }
     SentHeaders headers = SentHeaders.ofConverter(converted);
-    TypeDispatcher.nameOf(payload.getClass())
+    PayloadType.nameOf(payload.getClass())
         .ifPresent(name -> headers.properties().putIfAbsent(EscrowHandler.TYPE_HEADER, name));
     return new SentPayload(ByteBuffer.wrap(bytes.clone()), headers);
   }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The application's single client, shared by sends and listeners. Starts on first use. Thread-safe.
  */
 final class SharedClient implements AutoCloseable {
+  /** The application's name in client and group names, if the settings name no group. */
+  static final String UNNAMED = "application";
 
   /** The request timeout, which is longer than a server restart or a failover takes. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);

@@ -59,7 +59,7 @@ record TransactionManagerSelector(
 
   /** Returns false if the manager is known to commit a resource other than the given database. */
   static boolean mayCommit(PlatformTransactionManager manager, BusinessDatabase database) {
-    DataSource target = BusinessDatabase.target(database.source());
+    DataSource target = DatabaseAccess.target(database.access().source());
     return new TransactionManagerSelector(target, Map.of()).commits(manager) != DatabaseMatch.OTHER;
   }
 
@@ -69,7 +69,7 @@ record TransactionManagerSelector(
     BeanWrapperImpl properties = new BeanWrapperImpl(manager);
     if (properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource managed) {
-      return BusinessDatabase.target(managed).equals(target)
+      return DatabaseAccess.target(managed).equals(target)
           ? DatabaseMatch.THIS
           : DatabaseMatch.OTHER;
     }

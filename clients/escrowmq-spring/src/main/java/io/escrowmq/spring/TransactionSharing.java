@@ -79,7 +79,8 @@ final class TransactionSharing {
           prefix + "has the propagation NESTED", "Use the propagation REQUIRED.");
     }
     BusinessDatabase database = transaction.database();
-    if (interceptors.isEmpty() && (database.listsTenants() || database.routing().isPresent())) {
+    if (interceptors.isEmpty()
+        && (database.listsTenants() || database.access().routing().isPresent())) {
       throw new SetupException(
           prefix + "its messages may belong to different tenants",
           "Declare a TransactionSharingInterceptor that selects the tenant, or remove shareTransaction.");
@@ -128,7 +129,7 @@ final class TransactionSharing {
    * message that has failed is likely to fail again.
    */
   private Object keyOf(IncomingMessage message) {
-    if (message.received().isRequest() || message.attempt() > 1) {
+    if (message.content().received().isRequest() || message.attempt() > 1) {
       return message;
     }
     List<Object> keys = new ArrayList<>();

@@ -15,7 +15,6 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.messaging.support.MessageHeaderAccessor;
-import org.springframework.util.ClassUtils;
 
 /** Passes each message to the {@link EscrowHandler} method for its type. Thread-safe. */
 final class TypeDispatcher implements ListenerMethod {
@@ -66,21 +65,13 @@ final class TypeDispatcher implements ListenerMethod {
     this.defaultRoute = defaults.stream().findFirst();
   }
 
-  /** Returns the type name of a payload class; empty for arrays and the classes of the JDK. */
-  static Optional<String> nameOf(Class<?> type) {
-    Class<?> named = type.isAnonymousClass() ? type.getSuperclass() : ClassUtils.getUserClass(type);
-    return named.isArray() || named.getPackageName().startsWith("java.")
-        ? Optional.empty()
-        : Optional.of(named.getSimpleName());
-  }
-
   private void addDeclaredTypes(BeanListenerMethod handler, EscrowHandler declared) {
     List<String> types =
         declared.types().length > 0
             ? List.of(declared.types())
             : payloadClass(handler)
                 .filter(type -> type.isSealed() || !Modifier.isAbstract(type.getModifiers()))
-                .flatMap(TypeDispatcher::nameOf)
+                .flatMap(PayloadType::nameOf)
                 .stream()
                 .toList();
     if (types.isEmpty() && !declared.isDefault()) {
@@ -136,7 +127,7 @@ final class TypeDispatcher implements ListenerMethod {
             !it.hasParameterAnnotation(Header.class) && !it.hasParameterAnnotation(Headers.class))
         .<Class<?>>map(it -> PayloadType.of(it).getParameterType())
         .filter(type ->
-            !IncomingMessage.isWhole(type)
+            !MessageArguments.isWhole(type)
                 && type != MessageHeaders.class
                 && !MessageHeaderAccessor.class.isAssignableFrom(type))
         .findFirst();
@@ -172,7 +163,7 @@ final class TypeDispatcher implements ListenerMethod {
     if (route.subtype().isEmpty()) {
       return route.handler().call(messages);
     }
-    Message<byte[]> received = message.withHeaders();
+    Message<byte[]> received = MessageArguments.withHeaders(message);
     Object payload = template.get().payload(received, route.subtype().get());
     return route.handler().call(message, new GenericMessage<>(payload, received.getHeaders()));
   }

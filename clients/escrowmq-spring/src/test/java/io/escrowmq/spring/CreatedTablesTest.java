@@ -31,7 +31,7 @@ class CreatedTablesTest {
 
     new BusinessDatabase(slow).createTables();
 
-    assertThat(new BusinessDatabase(source).hasTable("escrow_tx")).isTrue();
-    assertThat(new BusinessDatabase(source).hasTable("escrow_inbox")).isTrue();
+    assertThat(new BusinessDatabase(source).access().hasTable("escrow_tx")).isTrue();
+    assertThat(new BusinessDatabase(source).access().hasTable("escrow_inbox")).isTrue();
   }
 }

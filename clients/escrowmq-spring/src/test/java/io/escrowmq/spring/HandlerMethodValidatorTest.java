@@ -135,7 +135,7 @@ class HandlerMethodValidatorTest {
   @Test
   void aStepCommitsEvenIfAnInterceptorsTransactionRollsBack() {
     JdbcTemplate jdbc = new JdbcTemplate(source);
-    MethodTransaction step = database.defaultTransaction();
+    MethodTransaction step = database.transactions().defaultTransaction();
 
     new TransactionTemplate(own)
         .executeWithoutResult(interceptor -> {

@@ -39,20 +39,22 @@ class JournalsTest {
   }
 
   private static String row(BusinessDatabase database, String key, String state) {
-    new JdbcTemplate(database.source())
+    new JdbcTemplate(database.access().source())
         .update("insert into escrow_tx (tx_id, state) values (?, ?)", key, state);
     return key;
   }
 
   private static List<String> rows(BusinessDatabase database) {
-    return new JdbcTemplate(database.source())
+    return new JdbcTemplate(database.access().source())
         .queryForList("select tx_id from escrow_tx where state <> 'J'", String.class);
   }
 
   private static String id(BusinessDatabase application, BusinessDatabase tenant)
       throws SQLException {
-    return tenant.withAutoCommit(
-        it -> new JournalDirectory(application).identify(new JournalTable(tenant, it)).id());
+    return tenant
+        .access()
+        .withAutoCommit(
+            it -> new JournalDirectory(application).identify(new JournalTable(tenant, it)).id());
   }
 
   @Test
@@ -87,11 +89,11 @@ class JournalsTest {
       application.createTables();
       application.create(ApplicationTable.OUTBOX);
       application.tenants().values().forEach(tenant -> row(tenant, "journal:" + NAME, "J"));
-      String id = id(application, application.on(south));
-      String committed = row(application.on(south), keys.next(id, NOW_MS), "C");
+      String id = id(application, application.access().on(south));
+      String committed = row(application.access().on(south), keys.next(id, NOW_MS), "C");
       JournalDirectory journals = new JournalDirectory(application);
 
-      assertThat(id(application, application.on(north))).isEqualTo(id);
+      assertThat(id(application, application.access().on(north))).isEqualTo(id);
       assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
       assertThat(journals.outcome(keys.next(id, NOW_MS))).isEqualTo(Outcome.ROLLBACK);
 
@@ -114,7 +116,8 @@ class JournalsTest {
     JournalDirectory both =
         new JournalDirectory(
             north.withTenants(
-                EscrowTenants.of(Map.of("north", north.source(), "south", south.source()))));
+                EscrowTenants.of(
+                    Map.of("north", north.access().source(), "south", south.access().source()))));
 
     assertThat(alone.outcome(row(north, NAME + ".1", "C"))).isEqualTo(Outcome.COMMIT);
     assertThat(alone.outcome(NAME + ".2")).isEqualTo(Outcome.ROLLBACK);
@@ -128,7 +131,7 @@ class JournalsTest {
   void theCleanerDeletesOnlyOldDecidedRowsOfItsGroup() throws SQLException {
     BusinessDatabase south = cloned("south");
     BusinessDatabase application =
-        cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.source())));
+        cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.access().source())));
     String id = id(application, south);
     JournalKeys stopped = new JournalKeys("bank", CLUSTER);
     String undecided = stopped.next(id, OLD_MS);
@@ -143,7 +146,7 @@ class JournalsTest {
             keys.boundAt(1) + "-plain");
     kept.forEach(key -> row(south, key, "C"));
     row(south, stopped.next(id, OLD_MS), "R");
-    new JdbcTemplate(south.source())
+    new JdbcTemplate(south.access().source())
         .batchUpdate(
             "insert into escrow_tx (tx_id, state) values (?, 'C')",
             Stream.generate(() -> new Object[] {stopped.next(id, OLD_MS)}).limit(10_001).toList());

@@ -126,7 +126,8 @@ class ListenerInvokerTest {
             .of(credit.getAnnotation(EscrowListener.class), credit),
         method,
         (messages, attempt) ->
-            once.call(once.defaultTransaction(), method, "bank", messages, attempt),
+            once.transactions()
+                .call(once.transactions().defaultTransaction(), method, "bank", messages, attempt),
         new ListenerInvoker.Collaborators(
             new MessageObservations(ObservationRegistry.NOOP), () -> null, interceptors, errors));
   }
@@ -227,7 +228,10 @@ class ListenerInvokerTest {
         };
 
     assertThat(
-            new OnceInDatabase(new BusinessDatabase(needsTenant), manager).trouble().orElseThrow())
+            new OnceInDatabase(new BusinessDatabase(needsTenant), manager)
+                .transactions()
+                .trouble()
+                .orElseThrow())
         .contains("no tenant is selected");
   }
 

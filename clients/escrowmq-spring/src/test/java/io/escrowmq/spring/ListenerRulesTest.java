@@ -144,7 +144,8 @@ class ListenerRulesTest {
   @Test
   void whatAnInterceptorChangesInTheOfficialMessageCounts() throws Exception {
     IncomingMessage message =
-        new IncomingMessage(Received.of(Outgoing.to("t", "sealed").key("k"), 3));
+        new IncomingMessage(
+            new MessageContent(Received.of(Outgoing.to("t", "sealed").key("k"), 3)));
     ListenerInterceptor opening =
         (group, messages, call) -> {
           MessageExt first = messages.get(0);
@@ -154,7 +155,10 @@ class ListenerRulesTest {
 
     assertThat(
             ListenerBeanResolver.adapted(opening)
-                .intercept("g", List.of(message), () -> message.withHeaders().getPayload()))
+                .intercept(
+                    "g",
+                    List.of(message),
+                    () -> MessageArguments.withHeaders(message).getPayload()))
         .isEqualTo("k2".getBytes(UTF_8));
   }
 
@@ -230,7 +234,8 @@ class ListenerRulesTest {
     ListenerMethod listener =
         new BeanListenerMethod(
             methods.createInvocableHandlerMethod(this, method("batchInOrder")), Optional.empty());
-    IncomingMessage message = new IncomingMessage(Received.of(Outgoing.to("t", "{}"), 1));
+    IncomingMessage message =
+        new IncomingMessage(new MessageContent(Received.of(Outgoing.to("t", "{}"), 1)));
 
     assertThatThrownBy(() -> listener.call(List.of(message)))
         .isInstanceOf(MessageConversionException.class)

@@ -54,7 +54,7 @@ class TransactionSharingTest {
   }
 
   private static IncomingMessage message(String topic, int attempt) {
-    return new IncomingMessage(Received.of(Outgoing.to(topic, "1"), attempt));
+    return new IncomingMessage(new MessageContent(Received.of(Outgoing.to(topic, "1"), attempt)));
   }
 
   private static List<String> transactions(

@@ -192,7 +192,7 @@ class WhoseTransactionTest {
 
   private static boolean belongs(BusinessDatabase database) {
     try {
-      return database.inTransaction(connection -> !connection.getAutoCommit());
+      return database.access().inTransaction(connection -> !connection.getAutoCommit());
     } catch (SQLException e) {
       throw new AssertionError(e);
     }

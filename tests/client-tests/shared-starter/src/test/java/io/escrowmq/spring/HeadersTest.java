@@ -53,7 +53,7 @@ class HeadersTest {
   @ParameterizedTest
   @ValueSource(strings = {"messageId", "id", "timestamp", "topic", "attempt"})
   void theSendersValueIsKeptAndForwarded(String name) {
-    Message<byte[]> received = fixture.sent("x", name, "mine").withHeaders();
+    Message<byte[]> received = MessageArguments.withHeaders(fixture.sent("x", name, "mine"));
 
     assertThat(received.getHeaders()).containsEntry(name, "mine");
     assertThat(received.getHeaders().getId()).isNotNull();
@@ -67,7 +67,7 @@ class HeadersTest {
     IncomingMessage message =
         fixture.sent("x", "topic", "old", "attempt", "7", "messageId", "A".repeat(32));
 
-    assertThat(message.withHeaders().getHeaders())
+    assertThat(MessageArguments.withHeaders(message).getHeaders())
         .containsEntry("topic", "transfers")
         .containsEntry("attempt", 1)
         .containsEntry("messageId", message.id());

@@ -47,7 +47,7 @@ final class PayloadFixture {
     for (Map.Entry<String, String> header : all.entrySet()) {
       message = Wire.with(message, header.getKey(), header.getValue());
     }
-    return new IncomingMessage(Received.of(message, 1));
+    return new IncomingMessage(new MessageContent(Received.of(message, 1)));
   }
 
   /** Returns a message with JSON, in which single quotes stand for double quotes. */
@@ -61,7 +61,7 @@ final class PayloadFixture {
   }
 
   Object read(IncomingMessage message, Class<?> type) {
-    return template.payload(message.withHeaders(), PayloadType.of(type));
+    return template.payload(MessageArguments.withHeaders(message), PayloadType.of(type));
   }
 
   static Method method(Object bean, String name) {

@@ -281,7 +281,7 @@ class CommittedRowsIT {
     TransactionAwareDataSourceProxy proxy = new TransactionAwareDataSourceProxy(pool);
     proxy.setReobtainTransactionalConnections(true);
     try (SendingApplication bank =
-        new SendingApplication(running, TransactionMode.HALF, database.on(proxy))) {
+        new SendingApplication(running, TransactionMode.HALF, database.access().on(proxy))) {
       bank.commit(() -> List.of("first", "second").forEach(bank::send));
 
       assertThat(bank.delivered()).containsExactly("first", "second");
@@ -323,8 +323,10 @@ class CommittedRowsIT {
   void everyModeFinishesTheWorkOfOtherModes(TransactionMode mode) throws SQLException {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.crashAfter(true, "held");
-      database.withAutoCommit(
-          it -> OutboxTable.create().inSchema("messaging").send(it, Outgoing.to(bank.name, "row")));
+      database
+          .access()
+          .withAutoCommit(it ->
+              OutboxTable.create().inSchema("messaging").send(it, Outgoing.to(bank.name, "row")));
 
       bank.outbox.resume();
 

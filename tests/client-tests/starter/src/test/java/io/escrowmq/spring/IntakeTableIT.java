@@ -49,7 +49,7 @@ class IntakeTableIT {
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
     JdbcTemplate sql = new JdbcTemplate(source);
-    EnqueuePath direct = new EnqueuePath(database, database.intake());
+    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database));
     EnqueuePath byFunction = new EnqueuePath(database, Optional.empty());
     assertThat(direct.table()).isPresent();
     Random random = new Random(34);
@@ -69,7 +69,7 @@ class IntakeTableIT {
   void aServerThatSleepsIsCalled(TestServer.Running running) throws SQLException {
     PGSimpleDataSource source = tables(running, "asleep");
     BusinessDatabase database = new BusinessDatabase(source);
-    EnqueuePath direct = new EnqueuePath(database, database.intake());
+    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database));
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
     MessageDraft message = draft("t", null, Map.of());

@@ -37,7 +37,7 @@ final class SendingApplication implements AutoCloseable {
   private final EscrowClient reader;
 
   SendingApplication(TestServer.Running running, TransactionMode mode, BusinessDatabase database) {
-    this(running, mode, database, new DataSourceTransactionManager(database.source()));
+    this(running, mode, database, new DataSourceTransactionManager(database.access().source()));
   }
 
   SendingApplication(
@@ -50,7 +50,7 @@ final class SendingApplication implements AutoCloseable {
     this.running = running;
     this.database = database;
     this.transaction = new TransactionTemplate(manager);
-    this.sql = new JdbcTemplate(database.source());
+    this.sql = new JdbcTemplate(database.access().source());
     this.outbox =
         Outboxes.create(ServerAddress.of(running.address()), name, mode, Optional.of(database));
     this.reader = EscrowClient.at(running.address()).start();

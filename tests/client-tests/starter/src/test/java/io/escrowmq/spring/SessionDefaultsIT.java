@@ -22,7 +22,8 @@ class SessionDefaultsIT {
       database.createTables();
       JdbcTransactionManager manager = new JdbcTransactionManager(source);
       new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
-      MethodTransaction transaction = new OnceInDatabase(database, manager).defaultTransaction();
+      MethodTransaction transaction =
+          new OnceInDatabase(database, manager).transactions().defaultTransaction();
       MethodTransaction.Work<Boolean> work =
           connection -> Inbox.create().once(connection, "ledger", "paid", new byte[0], same -> {});
 

@@ -211,7 +211,7 @@ class TenantsIT {
     application
         .withBean(EscrowTenants.class, () -> EscrowTenants.of(tenants))
         .run(beans ->
-            assertThat(new BusinessDatabase(tenants.get("south")).hasTable("escrow_inbox"))
+            assertThat(new BusinessDatabase(tenants.get("south")).access().hasTable("escrow_inbox"))
                 .isTrue());
   }
 }
