@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.TenantDataSource;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
@@ -150,7 +152,12 @@ public final class BusinessDatabase {
     }
   }
 
-  DatabaseAccess access() {
+  /**
+   * Returns the connections and queries. Not part of the API.
+   *
+   * @hidden
+   */
+  public DatabaseAccess access() {
     return access;
   }
 }

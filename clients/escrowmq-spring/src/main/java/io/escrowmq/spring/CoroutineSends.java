@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import kotlin.coroutines.AbstractCoroutineContextElement;

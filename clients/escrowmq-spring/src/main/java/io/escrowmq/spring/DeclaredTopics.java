@@ -4,6 +4,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spring.internal.client.TopicCreator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,11 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.listening.ListenerContainer;
+import io.escrowmq.spring.internal.listening.ListenerFactory;
+import io.escrowmq.spring.internal.listening.ListenerScanner;
+import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.SentPayload;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -118,11 +124,11 @@ public class EscrowTemplate {
   }
 
   /**
-   * Converts the payload of a received message.
+   * Converts the payload of a received message. Not part of the API.
    *
-   * @param wanted describes the target type
+   * @hidden
    */
-  Object payload(org.springframework.messaging.Message<byte[]> message, PayloadType wanted) {
+  public Object payload(org.springframework.messaging.Message<byte[]> message, PayloadType wanted) {
     return converter.read(message, wanted);
   }
 
@@ -134,7 +140,12 @@ public class EscrowTemplate {
     return outbox.client();
   }
 
-  SentPayload converted(Object payload) {
+  /**
+   * Converts the payload of a reply. Not part of the API.
+   *
+   * @hidden
+   */
+  public SentPayload converted(Object payload) {
     return converted(payload, null);
   }
 

@@ -2,6 +2,8 @@ package io.escrowmq.spring;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
+import io.escrowmq.spring.internal.client.SharedClient;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

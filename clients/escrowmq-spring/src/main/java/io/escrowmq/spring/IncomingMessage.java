@@ -3,6 +3,7 @@ package io.escrowmq.spring;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.spring.internal.messages.MessageContent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,12 @@ public final class IncomingMessage {
   private final Received message;
   private final MessageContent content;
 
-  IncomingMessage(MessageContent content) {
+  /**
+   * Wraps a received message. Not part of the API.
+   *
+   * @hidden
+   */
+  public IncomingMessage(MessageContent content) {
     this.message = content.received();
     this.content = content;
   }
@@ -103,7 +109,12 @@ public final class IncomingMessage {
     return message.sentAt();
   }
 
-  MessageContent content() {
+  /**
+   * Returns the modifiable parts. Not part of the API.
+   *
+   * @hidden
+   */
+  public MessageContent content() {
     return content;
   }
 

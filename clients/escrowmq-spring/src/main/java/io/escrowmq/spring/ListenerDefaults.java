@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.listening.ListenerRetryPolicy;
 import java.time.Duration;
 import java.util.List;
 

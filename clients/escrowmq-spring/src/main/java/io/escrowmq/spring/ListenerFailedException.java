@@ -11,7 +11,8 @@ public final class ListenerFailedException extends SendFailedException {
 
   private final String type;
 
-  ListenerFailedException(String type, String failure) {
+  /** Creates the exception from the class name and the description of the listener's exception. */
+  public ListenerFailedException(String type, String failure) {
     super("The listener failed: " + failure);
     this.type = type;
   }

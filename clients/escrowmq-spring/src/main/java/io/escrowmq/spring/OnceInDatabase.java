@@ -1,5 +1,8 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.listening.InboxTransactions;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,12 @@ public final class OnceInDatabase {
         database, new TransactionManagerSelector(target, managers).select(preferred));
   }
 
-  InboxTransactions transactions() {
+  /**
+   * Returns the implementation. Not part of the API.
+   *
+   * @hidden
+   */
+  public InboxTransactions transactions() {
     return transactions;
   }
 }

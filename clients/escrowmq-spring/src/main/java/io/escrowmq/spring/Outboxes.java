@@ -1,5 +1,10 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.sending.AfterCommitPath;
+import io.escrowmq.spring.internal.sending.DatabasePaths;
+import io.escrowmq.spring.internal.sending.NoDatabasePath;
+import io.escrowmq.spring.internal.sending.PlainSender;
 import java.util.Optional;
 
 /** Creates an application's {@link Outbox}. */

@@ -1,6 +1,10 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.light.internal.DeliveryTimeCheck;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.SentHeaders;
+import io.escrowmq.spring.internal.messages.SentPayload;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

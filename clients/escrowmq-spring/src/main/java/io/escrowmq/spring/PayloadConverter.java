@@ -1,5 +1,9 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.listening.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.RawPayloadConverter;
+import io.escrowmq.spring.internal.messages.VerifyingJsonConverter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +67,12 @@ public final class PayloadConverter extends CompositeMessageConverter {
     return new ListenerMethodFactory(this);
   }
 
-  /** Reads the payload of a received message. */
-  Object read(Message<?> message, PayloadType wanted) {
+  /**
+   * Reads the payload of a received message. Not part of the API.
+   *
+   * @hidden
+   */
+  public Object read(Message<?> message, PayloadType wanted) {
     Object contentType = message.getHeaders().get(MessageHeaders.CONTENT_TYPE);
     Object payload = fromMessage(message, wanted.getParameterType(), wanted);
     if (payload == null

@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;

@@ -5,11 +5,11 @@ public class SendFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  SendFailedException(String message) {
+  public SendFailedException(String message) {
     super(message);
   }
 
-  SendFailedException(String message, Throwable cause) {
+  public SendFailedException(String message, Throwable cause) {
     super(message, cause);
   }
 }

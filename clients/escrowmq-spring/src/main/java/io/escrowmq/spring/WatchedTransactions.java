@@ -1,5 +1,8 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.SilentRollbackDetector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

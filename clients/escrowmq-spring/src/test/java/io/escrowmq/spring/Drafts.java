@@ -2,18 +2,22 @@ package io.escrowmq.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Creates messages, clients and settings for tests. */
-final class Drafts {
+public final class Drafts {
 
   private Drafts() {}
 
   /** Returns a client whose address has no server. */
-  static SharedClient unconnected() {
+  public static SharedClient unconnected() {
     return new SharedClient(ServerAddress.of("127.0.0.1:1"), "nobody");
   }
 

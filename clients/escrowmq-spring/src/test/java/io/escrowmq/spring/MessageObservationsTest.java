@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;

@@ -3,6 +3,10 @@ package io.escrowmq.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.NoDatabasePath;
+import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -3,6 +3,9 @@ package io.escrowmq.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.spring.internal.sending.PlainSender;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.SentHeaders;
 import java.time.Instant;
 import java.util.Currency;
 import java.util.Date;

@@ -3,6 +3,11 @@ package io.escrowmq.spring;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
+import io.escrowmq.spring.internal.listening.ListenerMethodBinder;
+import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.SentPayload;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
@@ -14,14 +19,14 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Delivers payloads to methods without a server, with the Jackson of the Spring version in use. */
-final class PayloadFixture {
+public final class PayloadFixture {
 
   final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
   final PayloadConverter converter;
   final EscrowTemplate template;
-  final ListenerMethodBinder binder;
+  public final ListenerMethodBinder binder;
 
-  PayloadFixture(MessageConverter... own) {
+  public PayloadFixture(MessageConverter... own) {
     String prefix = "org.springframework.messaging.converter.";
     String jackson3 = prefix + "JacksonJsonMessageConverter";
     Class<?> json =
@@ -37,7 +42,7 @@ final class PayloadFixture {
   }
 
   /** Returns the message that a listener receives after a send of the payload. */
-  IncomingMessage sent(Object payload, String... headers) {
+  public IncomingMessage sent(Object payload, String... headers) {
     SentPayload sent = template.converted(payload);
     Map<String, String> all = new HashMap<>(sent.headers().properties());
     for (int i = 0; i < headers.length; i += 2) {
@@ -51,7 +56,7 @@ final class PayloadFixture {
   }
 
   /** Returns a message with JSON, in which single quotes stand for double quotes. */
-  IncomingMessage json(String text, String... headers) {
+  public IncomingMessage json(String text, String... headers) {
     return sent(text.replace('\'', '"'), headers);
   }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.EnqueuePath;
+import io.escrowmq.spring.internal.sending.IntakeTable;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.DriverManager;

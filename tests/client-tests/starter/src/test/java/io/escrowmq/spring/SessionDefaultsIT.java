@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.inbox.Inbox;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

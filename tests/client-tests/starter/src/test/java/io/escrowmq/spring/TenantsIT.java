@@ -7,6 +7,8 @@ import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

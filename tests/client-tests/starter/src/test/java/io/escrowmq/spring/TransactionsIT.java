@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,110 @@
+package io.escrowmq.spring.internal.client;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.spring.ServerAddress;
+import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's single client, shared by sends and listeners. Starts on first use. Thread-safe.
+ */
+public final class SharedClient implements AutoCloseable {
+  /** The application's name in client and group names, if the settings name no group. */
+  public static final String UNNAMED = "application";
+
+  /** The request timeout, which is longer than a server restart or a failover takes. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
+
+  private final ServerAddress address;
+  private final String group;
+  private final boolean compressBatches;
+  private final Lock starting = new ReentrantLock();
+  private volatile @Nullable EscrowClient client;
+  private boolean closed;
+
+  /**
+   * Creates the holder without connecting.
+   *
+   * @param group identifies the application
+   */
+  public SharedClient(ServerAddress address, String group) {
+    this(address, group, false);
+  }
+
+  public SharedClient(ServerAddress address, String group, boolean compressBatches) {
+    this.compressBatches = compressBatches;
+    this.address = address;
+    this.group = group;
+  }
+
+  public ServerAddress address() {
+    return address;
+  }
+
+  public String group() {
+    return group;
+  }
+
+  /**
+   * Returns the client, and starts it on first use. Throws {@link IllegalStateException} after
+   * {@link #close}.
+   */
+  public EscrowClient get() {
+    EscrowClient running = client;
+    return running == null ? start() : running;
+  }
+
+  public Wire wire() {
+    return new Wire(get());
+  }
+
+  private EscrowClient start() {
+    starting.lock();
+    try {
+      if (closed) {
+        throw new IllegalStateException("the application is shutting down");
+      }
+      EscrowClient running = client;
+      if (running == null) {
+        running = settings().start();
+        client = running;
+      }
+      return running;
+    } finally {
+      starting.unlock();
+    }
+  }
+
+  private EscrowClient.Builder settings() {
+    EscrowClient.Builder settings =
+        EscrowClient.at(address.servers())
+            .name(group + "-plain")
+            .timeout(REQUEST_TIMEOUT)
+            .compressBatches(compressBatches);
+    if (!address.user().isEmpty()) {
+      settings.user(address.user(), address.secret());
+    }
+    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
+  }
+
+  /** Waits for the requests in flight, and closes the client. */
+  @Override
+  public void close() {
+    EscrowClient running;
+    starting.lock();
+    try {
+      closed = true;
+      running = client;
+      client = null;
+    } finally {
+      starting.unlock();
+    }
+    if (running != null) {
+      running.close();
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.inbox.InboxBatch;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Runs listener methods in transactions that record their messages in the inbox. Thread-safe. */
+public final class InboxTransactions {
+
+  private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
+
+  private final BusinessDatabase database;
+  private final MethodTransaction defaultTransaction;
+  private final Inbox inbox;
+  private volatile boolean ready;
+
+  public InboxTransactions(BusinessDatabase database, PlatformTransactionManager manager) {
+    this.database = database;
+    this.inbox = database.schema().map(Inbox::inSchema).orElseGet(Inbox::create);
+    this.defaultTransaction =
+        new MethodTransaction(database, manager, TransactionDefinition.withDefaults(), false);
+  }
+
+  /**
+   * Returns the reason why listeners cannot run yet; their messages are retried until they can.
+   * Queries the database until the table has been found once.
+   */
+  public Optional<String> trouble() {
+    if (ready) {
+      return Optional.empty();
+    }
+    try {
+      ready = database.access().hasTable("escrow_inbox");
+      return ready
+          ? Optional.empty()
+          : Optional.of(
+              "The table "
+                  + database.access().qualified("escrow_inbox")
+                  + " is missing, and @EscrowListener methods fail until it"
+                  + " exists: './mq ddl --vendor VENDOR' prints its script (docs/spring-tables.md); or set"
+                  + " escrowmq.client.create-tables=always");
+    } catch (SQLException | RuntimeException e) { // a DataSource may throw without a tenant
+      return Optional.of("@EscrowListener methods are waiting for the database: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Calls the method with the messages that the group has not processed yet, and rolls back if the
+   * method fails.
+   *
+   * @param attempt is marked as committed if the transaction commits, even if this method throws
+   * @return the result of the method; null if it was not called
+   */
+  @Nullable Object call(
+      MethodTransaction transaction,
+      ListenerMethod method,
+      String group,
+      List<IncomingMessage> messages,
+      ListenerAttempt attempt)
+      throws Exception {
+    CommitWatch watch = new CommitWatch(attempt);
+    try {
+      return transaction
+          .run(connection -> {
+            Optional<Object> result = callUnprocessed(connection, method, group, messages, attempt);
+            watch.begin();
+            return result;
+          })
+          .orElse(null);
+    } catch (SQLException e) {
+      attempt.onTransactionFailure(e);
+      throw e;
+    } catch (RuntimeException e) {
+      attempt.onTransactionFailure(e);
+      if (watch.isInDoubt() && areProcessed(group, messages, e)) {
+        attempt.markCommitted();
+      }
+      throw e;
+    }
+  }
+
+  private Optional<Object> callUnprocessed(
+      Connection connection,
+      ListenerMethod method,
+      String group,
+      List<IncomingMessage> messages,
+      ListenerAttempt attempt)
+      throws Exception {
+    InboxBatch rows = recordInInbox(connection, group, messages);
+    if (!ready && !database.listsTenants()) {
+      ready = true;
+    }
+    Set<String> newIds = new HashSet<>(rows.newKeys());
+    List<IncomingMessage> unprocessed = new ArrayList<>();
+    for (IncomingMessage message : messages) {
+      if (newIds.remove(message.id())) { // a batch may contain a message twice
+        unprocessed.add(message);
+      }
+    }
+    if (unprocessed.size() < messages.size()) {
+      log.debug(
+          "{} has already processed {} of these messages: {}",
+          method,
+          messages.size() - unprocessed.size(),
+          messages);
+    }
+    if (unprocessed.isEmpty()) {
+      return Optional.empty();
+    }
+    Object result = attempt.call(method, unprocessed);
+    rows.verify(connection);
+    return Optional.ofNullable(result);
+  }
+
+  /**
+   * Returns whether the messages are in the inbox after a commit has thrown; the commit may have
+   * succeeded and only its response been lost. The check inserts the rows and rolls back, because
+   * an insert, unlike a query, waits for a commit in progress.
+   *
+   * @return false also if the check itself fails
+   */
+  private boolean areProcessed(String group, List<IncomingMessage> messages, Exception failure) {
+    PlatformTransactionManager manager = defaultTransaction.manager();
+    try {
+      TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
+      try {
+        return database
+            .access()
+            .inTransaction(
+                connection -> recordInInbox(connection, group, messages).newKeys().isEmpty());
+      } finally {
+        manager.rollback(status);
+      }
+    } catch (SQLException | RuntimeException e) {
+      failure.addSuppressed(
+          new IllegalStateException("the outcome of the transaction is unknown", e));
+      return false;
+    }
+  }
+
+  public BusinessDatabase database() {
+    return database;
+  }
+
+  /** Returns the transaction for work that declares none. */
+  public MethodTransaction defaultTransaction() {
+    return defaultTransaction;
+  }
+
+  private InboxBatch recordInInbox(
+      Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
+    Map<String, byte[]> bodies = new HashMap<>();
+    for (IncomingMessage message : messages) {
+      byte[] other = bodies.put(message.id(), message.body());
+      if (other != null && !Arrays.equals(other, message.body())) {
+        // One by one, the first message is processed, and the second is refused by the inbox.
+        throw new IllegalStateException("two different messages have the id " + message.id());
+      }
+    }
+    return inbox.insertEach(connection, group, bodies);
+  }
+
+  /** Reports the commit of a listener's transaction to its attempt. */
+  private static final class CommitWatch implements TransactionSynchronization {
+    private final ListenerAttempt attempt;
+    private boolean begun;
+
+    private CommitWatch(ListenerAttempt attempt) {
+      this.attempt = attempt;
+    }
+
+    /** Called in the transaction, when only the commit remains. */
+    private void begin() {
+      begun = true;
+      if (TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(this);
+      }
+    }
+
+    /**
+     * Returns whether a commit was attempted but is not known to have succeeded. If the transaction
+     * is still open, it belongs to an interceptor, and no commit was attempted.
+     */
+    private boolean isInDoubt() {
+      return begun
+          && !attempt.isCommitted()
+          && !TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    /**
+     * Records the commit. Unlike {@code afterCommit}, this callback runs even if another {@code
+     * afterCommit} callback throws.
+     */
+    @Override
+    public void afterCompletion(int status) {
+      if (status == STATUS_COMMITTED) {
+        attempt.markCommitted();
+      }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.tables.SqlErrors;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/**
+ * Records, for the failure handler, whether a listener call has committed and which MDC the call
+ * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
+ * from another thread.
+ */
+final class ListenerAttempt {
+
+  private final @Nullable SharedCalls sharedCalls;
+  private volatile boolean committed;
+  private boolean called;
+  private boolean outage;
+  private @Nullable Map<String, String> logContext;
+
+  /** Carries a failure and its attempt through the client to the failure handler. */
+  static final class Failure extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient ListenerAttempt attempt;
+    private final Throwable thrown;
+
+    Failure(ListenerAttempt attempt, Throwable thrown) {
+      super(thrown);
+      this.attempt = attempt;
+      this.thrown = thrown;
+    }
+
+    ListenerAttempt attempt() {
+      return attempt;
+    }
+
+    Throwable thrown() {
+      return thrown;
+    }
+  }
+
+  /**
+   * Creates an attempt.
+   *
+   * @param sharedCalls null if the method is called once, with one message or a batch
+   */
+  ListenerAttempt(@Nullable SharedCalls sharedCalls) {
+    this.sharedCalls = sharedCalls;
+  }
+
+  /** Calls the method within its transaction. Calls that share a transaction have no result. */
+  @Nullable Object call(ListenerMethod method, List<IncomingMessage> messages) throws Exception {
+    called = true;
+    if (sharedCalls == null) {
+      return method.call(messages);
+    }
+    sharedCalls.callEach(method, messages);
+    return null;
+  }
+
+  void onTransactionFailure(Exception failure) {
+    outage = !called && SqlErrors.isOutage(failure);
+  }
+
+  /** Returns whether the database failed before the method was called. */
+  boolean isOutage() {
+    return outage;
+  }
+
+  /** Records that the database has the method's effects and the inbox row. */
+  void markCommitted() {
+    committed = true;
+  }
+
+  boolean isCommitted() {
+    return committed;
+  }
+
+  /**
+   * Runs an interceptor or the listener method. On failure, saves the MDC for the failure's log
+   * line, unless an inner interceptor or the method has already saved one.
+   */
+  @Nullable Object run(Callable<@Nullable Object> part) throws Exception {
+    try {
+      return part.call();
+    } catch (Exception | Error e) { // any exception of the application
+      if (logContext == null) {
+        logContext = MDC.getCopyOfContextMap();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Runs an action with the MDC that was saved at the failure. By this time, the tracer and the
+   * interceptors have reset the thread's MDC.
+   */
+  <T> T withLogContext(Supplier<T> action) {
+    if (logContext == null) {
+      return action.get();
+    }
+    Map<String, String> outer = MDC.getCopyOfContextMap();
+    MDC.setContextMap(logContext);
+    try {
+      return action.get();
+    } finally {
+      MDC.setContextMap(outer == null ? Map.of() : outer);
+    }
+  }
+}

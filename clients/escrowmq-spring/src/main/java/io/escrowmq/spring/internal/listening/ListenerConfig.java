@@ -1,0 +1,74 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.ListenerOptions;
+import io.escrowmq.light.internal.SubscriptionFilter;
+import java.util.List;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+
+/**
+ * The resolved attributes of an {@code EscrowListener}.
+ *
+ * @param subscriptionFilters the filter for each topic
+ * @param listenerRetryPolicy the retry policy
+ * @param autoStartup whether the listener starts automatically
+ */
+public record ListenerConfig(
+    List<SubscriptionFilter> subscriptionFilters,
+    String group,
+    DeliveryMode deliveryMode,
+    ListenerRetryPolicy listenerRetryPolicy,
+    boolean autoStartup) {
+
+  /**
+   * How messages are delivered.
+   *
+   * @param concurrency the number of concurrent calls
+   * @param batch the maximum number of messages per call
+   */
+  record DeliveryMode(
+      boolean ordered,
+      boolean broadcast,
+      boolean byPriority,
+      int concurrency,
+      int batch,
+      boolean shareTransaction,
+      boolean virtualThreads) {}
+
+  ListenerOptions options() {
+    return new ListenerOptions(
+        deliveryMode.shareTransaction() ? TransactionSharing.MAX_MESSAGES : deliveryMode.batch(),
+        deliveryMode.shareTransaction(),
+        deliveryMode.virtualThreads()
+            ? new VirtualThreadTaskExecutor().getVirtualThreadFactory()
+            : ListenerOptions.PLATFORM_THREADS);
+  }
+
+  List<String> topics() {
+    return subscriptionFilters.stream().map(SubscriptionFilter::topic).toList();
+  }
+
+  /**
+   * Returns the consumer settings, which use pull mode unless the listener receives broadcasts, or
+   * receives by priority. Pull mode is preferred to POP for three reasons: instances with the
+   * official client can share the group during an upgrade; only failures count as attempts; and no
+   * message waits for a lease to expire after a crash.
+   */
+  Listening listening() {
+    ConsumerGroupSpec.ConsumeMode consumeMode =
+        deliveryMode.broadcast()
+            ? ConsumerGroupSpec.ConsumeMode.BROADCAST
+            : deliveryMode.byPriority()
+                ? ConsumerGroupSpec.ConsumeMode.POP
+                : ConsumerGroupSpec.ConsumeMode.PULL;
+    ConsumerGroupSpec spec = new ConsumerGroupSpec(group, consumeMode, subscriptionFilters);
+    // Retries may be pending from the time when the group read by queue.
+    Listening any =
+        Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)
+            .concurrency(deliveryMode.concurrency())
+            .attempts(listenerRetryPolicy.limit());
+    return deliveryMode.ordered() ? any.ordered() : any;
+  }
+}

@@ -1,0 +1,252 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.light.internal.TopicNames;
+import io.escrowmq.spring.EscrowDeadLetters;
+import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.ListenerDefaults;
+import io.escrowmq.spring.SetupException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+
+/**
+ * Reads and validates a listener's annotation.
+ *
+ * @param resolve replaces placeholders with their values
+ * @param defaults the values for attributes that are not set
+ */
+record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
+
+  /**
+   * The number of deliveries before a message of an unordered listener becomes a dead letter,
+   * unless the application sets another number.
+   */
+  private static final int DEFAULT_MAX_ATTEMPTS = 16;
+
+  /** The maximum number of messages that a server returns for one pull. */
+  private static final int MAX_BATCH = 1_024;
+
+  private static final int MAX_CONCURRENCY = 1_024;
+
+  private static final String DEAD_LETTERS = "%DLQ%";
+  private static final String DEAD_LETTERS_GROUP = "-dead-letters";
+
+  /** Returns the configuration of a listener. */
+  ListenerConfig of(EscrowListener listener, Method method) {
+    List<String> topics = splitList(listener.topic());
+    if (topics.isEmpty()) {
+      throw new SetupException("topic of " + method + " is empty", "Specify a topic.");
+    }
+    String group = resolved(listener.group());
+    rejectIf(
+        group.isEmpty(),
+        "group of " + method + " is empty",
+        "Specify a group that no other listener uses, and do not change it later: the"
+            + " server tracks consumption progress by group.");
+    topics.forEach(topic -> checkName("The topic of " + method, topic));
+    checkName("The group of " + method, group);
+    ListenerConfig.DeliveryMode deliveryMode =
+        new ListenerConfig.DeliveryMode(
+            listener.ordered(),
+            listener.broadcast(),
+            byPriority(listener, method),
+            concurrency(listener, method),
+            number("batch", listener.batch(), method),
+            listener.shareTransaction(),
+            virtualThreads());
+    rejectIf(
+        listener.shareTransaction() && deliveryMode.batch() > 1,
+        method + " has both shareTransaction and batch",
+        "Remove shareTransaction: the messages of a batch always share a transaction.");
+    rejectIf(
+        deliveryMode.batch() > MAX_BATCH,
+        "batch of " + method + " is " + deliveryMode.batch(),
+        "It must be at most " + MAX_BATCH + ".");
+    rejectIf(
+        deliveryMode.concurrency() > MAX_CONCURRENCY,
+        "concurrency of " + method + " is " + deliveryMode.concurrency(),
+        "It must be at most " + MAX_CONCURRENCY + ".");
+    rejectIf(
+        deliveryMode.batch() > 1 && deliveryMode.ordered(),
+        method + " is both ordered and a batch listener",
+        "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
+    return new ListenerConfig(
+        topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
+        group,
+        deliveryMode,
+        attempts(listener, method),
+        listener.autoStartup().isEmpty()
+            ? defaults.autoStartup()
+            : flag(resolved(listener.autoStartup()), method));
+  }
+
+  /** Returns the configuration of a dead-letter listener. */
+  ListenerConfig of(EscrowDeadLetters deadLetters) {
+    String group = resolved(deadLetters.of());
+    rejectIf(
+        group.isEmpty(),
+        "A method with @EscrowDeadLetters does not specify the listener's group",
+        "Specify the group, for example: of = \"billing\".");
+    checkName("The group of a method with @EscrowDeadLetters", group);
+    return new ListenerConfig(
+        List.of(SubscriptionFilter.all(DEAD_LETTERS + group)),
+        group + DEAD_LETTERS_GROUP,
+        new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
+        ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
+        defaults.autoStartup());
+  }
+
+  private static boolean byPriority(EscrowListener listener, Method method) {
+    rejectIf(
+        listener.byPriority() && (listener.ordered() || listener.broadcast()),
+        method + " has byPriority together with ordered or broadcast",
+        "Remove byPriority: such a listener reads every queue in its own order.");
+    return listener.byPriority();
+  }
+
+  /**
+   * Rejects an invalid topic or group name. A listener would otherwise wait forever for a topic
+   * that cannot exist.
+   */
+  private static void checkName(String description, String name) {
+    rejectIf(
+        !TopicNames.hasValidCharacters(name),
+        description + " is '" + name + "', which is not a valid name",
+        "Use only letters from A to Z, digits, - and _, and no dots, for example"
+            + " payments-done.");
+  }
+
+  private SubscriptionFilter selection(String topic, EscrowListener listener, Method method) {
+    String sql = resolved(listener.sql());
+    String tags = resolved(listener.tags());
+    rejectIf(
+        !sql.isEmpty() && !tags.equals("*"),
+        method + " filters by both tags and sql",
+        "Use only one of them; in sql, refer to the tag as TAGS.");
+    return sql.isEmpty()
+        ? SubscriptionFilter.tags(topic, tags)
+        : SubscriptionFilter.where(topic, sql);
+  }
+
+  /** Like Spring Boot, uses platform threads before Java 21. */
+  private boolean virtualThreads() {
+    String enabled = resolved("${spring.threads.virtual.enabled:false}");
+    return Runtime.version().feature() >= 21 && enabled.matches("(?i)true|on|yes|1");
+  }
+
+  private int concurrency(EscrowListener listener, Method method) {
+    if (!listener.concurrencyString().isEmpty()) {
+      return number("concurrency", listener.concurrencyString(), method);
+    }
+    return listener.concurrency() == EscrowListener.DEFAULT_CONCURRENCY
+        ? defaults.concurrency()
+        : number("concurrency", listener.concurrency(), method);
+  }
+
+  private ListenerRetryPolicy attempts(EscrowListener listener, Method method) {
+    rejectIf(
+        listener.broadcast()
+            && (specifiesAttempts(listener)
+                || !listener.backOff().isEmpty()
+                || listener.notRetried().length > 0),
+        method + " receives broadcasts, which are never redelivered",
+        "Remove attempts, backOff and notRetried.");
+    List<Duration> pauses =
+        splitList(listener.backOff()).stream().map(it -> pause(it, method)).toList();
+    pauses.forEach(it -> check(it, listener.ordered(), method));
+    return new ListenerRetryPolicy(
+        maxAttempts(listener, method),
+        pauses.isEmpty() ? defaults.backOff() : pauses,
+        listener.notRetried().length == 0
+            ? defaults.notRetried()
+            : Arrays.asList(listener.notRetried()));
+  }
+
+  private static boolean specifiesAttempts(EscrowListener listener) {
+    return listener.attempts() != EscrowListener.DEFAULT_ATTEMPTS
+        || !listener.attemptsString().isEmpty();
+  }
+
+  private int maxAttempts(EscrowListener listener, Method method) {
+    if (!listener.attemptsString().isEmpty()) {
+      return number("attempts", listener.attemptsString(), method);
+    }
+    if (specifiesAttempts(listener)) {
+      return number("attempts", listener.attempts(), method);
+    }
+    if (listener.ordered()) {
+      return ListenerRetryPolicy.UNLIMITED;
+    }
+    return defaults.attempts() == EscrowListener.DEFAULT_ATTEMPTS
+        ? DEFAULT_MAX_ATTEMPTS
+        : defaults.attempts();
+  }
+
+  private static void check(Duration pause, boolean ordered, Method method) {
+    rejectIf(
+        ordered && pause.compareTo(ListenerRetryPolicy.MAX_ORDERED_BACK_OFF) > 0,
+        "backOff of " + method + " has a delay of " + pause.toSeconds() + " s",
+        "An ordered listener waits at most "
+            + ListenerRetryPolicy.MAX_ORDERED_BACK_OFF.toSeconds()
+            + " s.");
+    rejectIf(
+        pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
+        "backOff of " + method + " has a delay of " + pause.toMillis() + " ms",
+        "The minimum delay before a redelivery is one second.");
+  }
+
+  private static Duration pause(String text, Method method) {
+    try {
+      return DurationFormatterUtils.detectAndParse(text);
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          "backOff of " + method + " has the invalid delay '" + text + "'",
+          "Write delays with a unit and separate them with commas: 1s, 30s, 5m.");
+    }
+  }
+
+  private int number(String description, String text, Method method) {
+    String value = resolved(text);
+    try {
+      return number(description, Integer.parseInt(value), method);
+    } catch (NumberFormatException e) {
+      throw new SetupException(
+          description + " of " + method + " is '" + value + "'", "It must be a number.");
+    }
+  }
+
+  private static int number(String description, int value, Method method) {
+    rejectIf(value < 1, description + " of " + method + " is " + value, "It must be 1 or more.");
+    return value;
+  }
+
+  private static boolean flag(String text, Method method) {
+    boolean wanted = text.equalsIgnoreCase("true");
+    rejectIf(
+        !wanted && !text.equalsIgnoreCase("false"),
+        "autoStartup of " + method + " is '" + text + "'",
+        "It must be true or false.");
+    return wanted;
+  }
+
+  private static void rejectIf(boolean invalid, String description, String remedy) {
+    if (invalid) {
+      throw new SetupException(description, remedy);
+    }
+  }
+
+  private List<String> splitList(String text) {
+    return Arrays.stream(resolved(text).split(",", -1))
+        .map(String::strip)
+        .filter(word -> !word.isEmpty())
+        .toList();
+  }
+
+  private String resolved(String text) {
+    return resolve.apply(text).strip();
+  }
+}

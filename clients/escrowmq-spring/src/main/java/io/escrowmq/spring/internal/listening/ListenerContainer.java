@@ -1,0 +1,167 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spring.ListenerState;
+import io.escrowmq.spring.ServerCertificates;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.SharedClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the subscription of one listener method: starts, pauses, resumes and stops it.
+ * Thread-safe.
+ */
+public final class ListenerContainer {
+
+  private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
+
+  private final SharedClient client;
+  private final ListenerInvoker listenerInvoker;
+  private volatile io.escrowmq.light.@Nullable Subscription receiving;
+  private volatile boolean enabled;
+  private boolean stopped;
+
+  /** Completes when all earlier subscriptions are closed; each may take 20 s. */
+  private CompletableFuture<?> closing = CompletableFuture.completedFuture(true);
+
+  ListenerContainer(SharedClient client, ListenerInvoker listenerInvoker) {
+    this.client = client;
+    this.listenerInvoker = listenerInvoker;
+    this.enabled = listenerInvoker.listenerConfig().autoStartup();
+  }
+
+  public ListenerConfig listenerConfig() {
+    return listenerInvoker.listenerConfig();
+  }
+
+  public ListenerState state() {
+    return new ListenerState(
+        listenerConfig().group(),
+        listenerConfig().topics(),
+        toString(),
+        !enabled,
+        trouble().orElse(""));
+  }
+
+  /**
+   * Starts receiving as soon as a server is reachable, unless the listener is paused. Returns
+   * immediately.
+   */
+  public synchronized void start() {
+    if (!stopped && enabled && receiving == null) {
+      Listening listening = listenerConfig().listening().onFailure(listenerInvoker::onFailure);
+      receiving =
+          client.wire().listen(listening, listenerConfig().options(), listenerInvoker::call);
+    }
+  }
+
+  /**
+   * Waits until the listener is receiving or has failed.
+   *
+   * @return false if no server is reachable
+   * @throws SetupException if the server rejects the listener's filter as invalid
+   */
+  public boolean awaitStart(Duration timeout) {
+    io.escrowmq.light.Subscription current = receiving;
+    if (current == null) {
+      return true;
+    }
+    boolean known = current.awaitStart(timeout);
+    ClientException failure = current.lastError().orElse(null);
+    if (failure == null) {
+      return known;
+    }
+    if (Wire.code(failure) == ProtocolCodes.INVALID_FILTER) {
+      SetupException wrong =
+          new SetupException(
+              "The listener "
+                  + this
+                  + " cannot start ("
+                  + client.address()
+                  + "): "
+                  + failure.getMessage(),
+              "Correct the listener's annotation, or the server configuration that it"
+                  + " depends on.");
+      wrong.initCause(failure);
+      throw wrong;
+    }
+    log.warn("{} cannot receive messages and will retry: {}", this, describe(failure));
+    return failure.kind() == ClientException.Kind.REFUSED;
+  }
+
+  /**
+   * Stops receiving and returns immediately, so a listener may pause itself. Messages in progress
+   * are finished; further messages go to other instances of the application.
+   */
+  public synchronized void pause() {
+    if (enabled) {
+      enabled = false;
+      log.info("{} is paused", this);
+      closeSubscription();
+    }
+  }
+
+  /** Resumes receiving asynchronously. */
+  public synchronized void resume() {
+    enabled = true;
+    start();
+  }
+
+  /** Stops receiving. The result completes when the messages in progress are finished. */
+  public synchronized CompletableFuture<?> stop() {
+    stopped = true;
+    closeSubscription();
+    return closing;
+  }
+
+  private void closeSubscription() {
+    io.escrowmq.light.Subscription current = receiving;
+    receiving = null;
+    if (current != null) {
+      Wire.beginToClose(current);
+      closing =
+          CompletableFuture.allOf(
+              closing,
+              CompletableFuture.runAsync(
+                  current::close, task -> DaemonThreads.start("pause", task)));
+    }
+  }
+
+  /**
+   * Returns the reason why no messages arrive; empty if the listener is healthy or the topic has no
+   * messages yet.
+   */
+  public Optional<String> trouble() {
+    io.escrowmq.light.Subscription current = receiving;
+    return current == null ? Optional.empty() : current.lastError().map(this::describe);
+  }
+
+  private String describe(ClientException failure) {
+    String rest = " (" + client.address() + "): " + failure.getMessage();
+    if (CauseChain.of(failure).anyMatch(SSLException.class::isInstance)) {
+      return ServerCertificates.refusal(client.address())
+          .orElse("the TLS connection failed" + rest);
+    }
+    return switch (failure.kind()) {
+      case REFUSED, CONFLICT -> "the server refuses it" + rest;
+      case UNAVAILABLE, OUTCOME_UNKNOWN, NO_REPLY -> "no server answers" + rest;
+      case BUSY -> "" + failure.getMessage();
+    };
+  }
+
+  @Override
+  public String toString() {
+    return listenerInvoker.method().toString();
+  }
+}

@@ -1,0 +1,255 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Verdict;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.NextStep;
+import io.escrowmq.spring.ReceiveError;
+import io.escrowmq.spring.ReceiveErrorHandler;
+import io.escrowmq.spring.ReceiveInterceptor;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.MessageObservations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.messaging.converter.MessageConversionException;
+
+/**
+ * Invokes a listener method, and decides the next step for messages on which the method fails.
+ * Thread-safe.
+ */
+final class ListenerInvoker {
+
+  private static final Logger log = LoggerFactory.getLogger(ListenerInvoker.class);
+  private static final Duration OUTAGE_PAUSE = Duration.ofSeconds(5);
+
+  private final ListenerConfig listenerConfig;
+  private final ListenerMethod method;
+  private final TransactionalCall transactionalCall;
+  private final Collaborators collaborators;
+  private final @Nullable TransactionSharing sharing;
+
+  /** Calls the method, and returns its result once its transaction, if any, has committed. */
+  @FunctionalInterface
+  interface TransactionalCall {
+    @Nullable Object with(List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception;
+  }
+
+  /**
+   * The components around a listener.
+   *
+   * @param observations record each delivery
+   * @param template converts replies
+   * @param interceptors wrap each call, the first one outermost
+   * @param errors decides the next step for messages on which the method fails
+   */
+  record Collaborators(
+      MessageObservations observations,
+      Supplier<EscrowTemplate> template,
+      List<ReceiveInterceptor> interceptors,
+      ReceiveErrorHandler errors) {}
+
+  ListenerInvoker(
+      ListenerConfig listenerConfig,
+      ListenerMethod method,
+      TransactionalCall transactionalCall,
+      Collaborators collaborators) {
+    this.listenerConfig = listenerConfig;
+    this.method = method;
+    this.transactionalCall = transactionalCall;
+    this.collaborators = collaborators;
+    this.sharing =
+        listenerConfig.deliveryMode().shareTransaction()
+            ? new TransactionSharing(listenerConfig, collaborators.interceptors(), System::nanoTime)
+            : null;
+  }
+
+  ListenerConfig listenerConfig() {
+    return listenerConfig;
+  }
+
+  ListenerMethod method() {
+    return method;
+  }
+
+  /** Processes messages, and throws if the application fails. */
+  void call(List<Received> received) throws Exception {
+    List<IncomingMessage> messages =
+        received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
+    if (sharing != null && messages.size() > 1) {
+      sharing.process(messages, this::processShared);
+      return;
+    }
+    ListenerAttempt attempt = new ListenerAttempt(null);
+    try {
+      process(messages, attempt);
+    } catch (Exception | Error e) { // any exception of the application
+      if (received.size() > 1) {
+        throw e; // the client logs the failure, and repeats the messages one by one
+      }
+      throw new ListenerAttempt.Failure(attempt, e);
+    }
+  }
+
+  /**
+   * Throws only if the transaction has not committed. The repetition that follows an exception
+   * would hide a failure after the commit from the error handler.
+   */
+  private void processShared(List<IncomingMessage> messages) throws Exception {
+    try (SharedCalls calls =
+        new SharedCalls(collaborators.observations(), listenerConfig.group())) {
+      ListenerAttempt attempt = new ListenerAttempt(messages.size() == 1 ? null : calls);
+      try {
+        if (messages.size() == 1) {
+          process(messages, attempt);
+        } else {
+          invokeChain(messages, attempt, 0);
+        }
+      } catch (Exception | Error e) { // any exception of the application
+        calls.onFailure(e);
+        if (!attempt.isCommitted()) {
+          throw e;
+        }
+        messages.forEach(message -> reportAfterCommit(message, e, attempt));
+      }
+      calls.callbackFailures().forEach((message, e) -> reportAfterCommit(message, e, attempt));
+    }
+  }
+
+  /** The verdict is not needed, because the inbox would skip a retry. */
+  private void reportAfterCommit(
+      IncomingMessage message, Throwable failure, ListenerAttempt attempt) {
+    attempt.withLogContext(() -> verdict(message.content().received(), failure, true, false));
+  }
+
+  private void process(List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception {
+    IncomingMessage first = messages.get(0);
+    Object answer =
+        collaborators
+            .observations()
+            .receiving(first, listenerConfig.group(), () -> invokeChain(messages, attempt, 0));
+    if (answer != null && messages.size() == 1 && first.content().received().isRequest()) {
+      reply(first.content().received(), answer);
+    }
+  }
+
+  private @Nullable Object invokeChain(
+      List<IncomingMessage> messages, ListenerAttempt attempt, int next) throws Exception {
+    if (next == collaborators.interceptors().size()) {
+      return attempt.run(() -> transactionalCall.with(messages, attempt));
+    }
+    ReceiveInterceptor interceptor = collaborators.interceptors().get(next);
+    return attempt.run(() ->
+        interceptor.intercept(
+            listenerConfig.group(), messages, () -> invokeChain(messages, attempt, next + 1)));
+  }
+
+  /**
+   * Sends the method's result to the requester. A failure is only logged, because the method's
+   * effects are already complete and the request must not be redelivered.
+   */
+  private void reply(Received message, Object answer) {
+    try {
+      ListenerReplies.reply(message, collaborators.template().get().converted(answer));
+    } catch (SendFailedException | MessageConversionException e) {
+      log.warn("The reply of {} did not reach the requester", method, e);
+    }
+  }
+
+  /** Returns the verdict for a message on which {@link #call} has failed. */
+  Verdict onFailure(Received message, Throwable thrown) {
+    if (thrown instanceof ListenerAttempt.Failure failure) {
+      ListenerAttempt attempt = failure.attempt();
+      return attempt.withLogContext(() ->
+          verdict(message, failure.thrown(), attempt.isCommitted(), attempt.isOutage())
+              .causedBy(failure.thrown()));
+    }
+    return verdict(message, thrown, false, false);
+  }
+
+  /**
+   * Decides and logs the next step.
+   *
+   * @param committed whether the listener's transaction has committed despite the failure. The
+   *     message must then neither become a dead letter nor be reported as failed to a requester,
+   *     because the application would compensate or repeat an effect that has happened
+   * @param outage whether the database failed before the method was called. The last attempt is
+   *     then repeated
+   */
+  private Verdict verdict(Received message, Throwable thrown, boolean committed, boolean outage) {
+    Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);
+    ListenerRetryPolicy listenerRetryPolicy = listenerConfig.listenerRetryPolicy();
+    int attempt = listenerRetryPolicy.number(message);
+    NextStep wanted = decide(message, attempt, failure, committed, outage);
+    boolean done =
+        committed
+            ? wanted == NextStep.DEAD_LETTER
+            : ListenerReplies.notifyRequester(message, failure);
+    NextStep step = done ? NextStep.DONE : wanted;
+    log.warn(
+        "{} failed {} message {} of topic {}{}, attempt {}: {}",
+        method,
+        committed ? "after the commit of" : "on",
+        message.id(),
+        message.topic(),
+        message.keys().isEmpty() ? "" : " with the keys " + String.join(" ", message.keys()),
+        listenerRetryPolicy.describe(attempt),
+        listenerConfig.deliveryMode().broadcast() ? "NOT DELIVERED AGAIN" : step,
+        failure);
+    return switch (step) {
+      case DONE -> Verdict.done();
+      case DEAD_LETTER -> Verdict.deadLetter();
+      case RETRY ->
+          attempt >= listenerRetryPolicy.maxAttempts()
+              ? Verdict.postpone(OUTAGE_PAUSE)
+              : listenerRetryPolicy
+                  .backOffAfter(attempt, listenerConfig.deliveryMode().ordered())
+                  .map(Verdict::retryAfter)
+                  .orElseGet(Verdict::retry);
+    };
+  }
+
+  private NextStep decide(
+      Received message, int attempt, Exception failure, boolean committed, boolean outage) {
+    if (listenerConfig.deliveryMode().broadcast()) {
+      return NextStep.DONE;
+    }
+    boolean last = !outage && attempt >= listenerConfig.listenerRetryPolicy().maxAttempts();
+    NextStep defaultStep = committed ? NextStep.DONE : stepAfterRollback(last, outage, failure);
+    try {
+      NextStep wanted =
+          collaborators
+              .errors()
+              .handle(
+                  new ReceiveError(
+                      listenerConfig.group(),
+                      new IncomingMessage(new MessageContent(message)),
+                      attempt,
+                      failure,
+                      defaultStep));
+      return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY
+              && last
+          ? NextStep.DEAD_LETTER
+          : wanted;
+    } catch (RuntimeException | LinkageError e) {
+      log.error("The error handler of {} failed; the default handling applies", method, e);
+      return defaultStep;
+    } finally {
+      // Clear the interrupt flag, which the error handler may have set. The flag would abort the
+      // failure notice to a requester.
+      Thread.interrupted();
+    }
+  }
+
+  private NextStep stepAfterRollback(boolean last, boolean outage, Exception failure) {
+    boolean dead = last || !listenerConfig.listenerRetryPolicy().isRetriable(failure);
+    return dead && !outage ? NextStep.DEAD_LETTER : NextStep.RETRY;
+  }
+}

@@ -1,0 +1,16 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.spring.IncomingMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The application's code that processes a listener's messages. Thread-safe. */
+interface ListenerMethod {
+
+  /**
+   * Returns the result of the method, and rethrows its exceptions.
+   *
+   * @param messages exactly one, unless the method is a batch listener
+   */
+  @Nullable Object call(List<IncomingMessage> messages) throws Exception;
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.internal.messages.FailureNotices;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.messages.SentPayload;
+import java.sql.SQLException;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.UnexpectedRollbackException;
+
+/** Sends a listener's reply, or its failure, to the requester. */
+final class ListenerReplies {
+
+  private static final Logger log = LoggerFactory.getLogger(ListenerReplies.class);
+
+  private ListenerReplies() {}
+
+  /**
+   * Sends the return value of a listener method as the reply.
+   *
+   * @throws SendFailedException if the reply does not reach the requester
+   */
+  static void reply(Received request, SentPayload answer) {
+    String prefix = "the reply to message " + request.id() + " was not sent: ";
+    try {
+      Outgoing reply =
+          MessageDraft.withHeaders(
+              Wire.replyTo(request, answer.body().array()), answer.headers().properties());
+      if (!Wire.reply(request, reply)) {
+        throw new SendFailedException(prefix + "the requester is no longer connected");
+      }
+    } catch (ClientException | IllegalArgumentException e) {
+      throw new SendFailedException(prefix + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Notifies the requester that the listener failed.
+   *
+   * @return true if the requester has confirmed the notice, so that the message is done. False if
+   *     the message is not a request, the requester is gone or does not support notices, or the
+   *     outcome of the transaction is unknown; the message must then be redelivered
+   */
+  static boolean notifyRequester(Received request, Exception failure) {
+    if (!FailureNotices.isAwaited(request, Instant.now()) || !isRolledBack(failure)) {
+      return false;
+    }
+    try {
+      return FailureNotices.send(request, failure);
+    } catch (ClientException e) {
+      log.debug("Message {} will be redelivered", request.id(), e);
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether the transaction was certainly rolled back. After a failed commit or a broken
+   * connection, the database may have changed.
+   */
+  static boolean isRolledBack(Exception failure) {
+    return CauseChain.of(failure).noneMatch(ListenerReplies::isOutcomeUnknown);
+  }
+
+  private static boolean isOutcomeUnknown(Throwable cause) {
+    if (cause instanceof TransactionException) {
+      return !(cause instanceof UnexpectedRollbackException);
+    }
+    // SQLSTATE class 08 is a connection error; 57P is a PostgreSQL shutdown.
+    return cause instanceof SQLException error
+        && String.valueOf(error.getSQLState()).matches("08.*|57P.*");
+  }
+}

@@ -1,0 +1,175 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.ReceiveInterceptor;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.TransactionSharingInterceptor;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.transaction.TransactionTimedOutException;
+
+/**
+ * Decides which waiting messages of a listener share a transaction. Thread-safe.
+ *
+ * <p>Transactions that lock rows in arbitrary order deadlock with a probability that grows with the
+ * fourth power of their size, and PostgreSQL detects a deadlock only after a second. The size is
+ * therefore small, halves after a conflict, and recovers slowly.
+ */
+final class TransactionSharing {
+
+  static final int MAX_MESSAGES = 16;
+
+  /** The time without a conflict after which the size doubles. */
+  static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ListenerConfig config;
+  private final List<TransactionSharingInterceptor> interceptors = new ArrayList<>();
+  private final LongSupplier nanos;
+  private int limit = MAX_MESSAGES;
+  private long changedNanos;
+  private boolean disabled;
+
+  /** Processes messages in one transaction. */
+  @FunctionalInterface
+  interface Processor {
+    void process(List<IncomingMessage> messages) throws Exception;
+  }
+
+  /** Throws {@link SetupException} if an interceptor may expect single messages. */
+  TransactionSharing(
+      ListenerConfig config, List<ReceiveInterceptor> interceptors, LongSupplier nanos) {
+    this.config = config;
+    this.nanos = nanos;
+    for (ReceiveInterceptor interceptor : interceptors) {
+      if (!(interceptor instanceof TransactionSharingInterceptor sharing)) {
+        throw new SetupException(
+            "The listener of the group "
+                + config.group()
+                + " has shareTransaction, but an interceptor may select a tenant for each message: "
+                + interceptor.getClass().getName(),
+            "Let every ReceiveInterceptor or ListenerInterceptor bean implement"
+                + " TransactionSharingInterceptor instead, or remove shareTransaction.");
+      }
+      this.interceptors.add(sharing);
+    }
+  }
+
+  /**
+   * Throws {@link SetupException} if the method's calls cannot share a transaction.
+   *
+   * @param transaction null if the method runs without the inbox
+   */
+  static void validate(
+      ListenerMethod method,
+      @Nullable MethodTransaction transaction,
+      List<ReceiveInterceptor> interceptors) {
+    String prefix = method + " has shareTransaction, but ";
+    if (transaction == null) {
+      throw new SetupException(
+          prefix + "runs without the inbox",
+          "Remove shareTransaction: it needs a database, once = true and broadcast = false.");
+    }
+    if (transaction.nested()) {
+      throw new SetupException(
+          prefix + "has the propagation NESTED", "Use the propagation REQUIRED.");
+    }
+    BusinessDatabase database = transaction.database();
+    if (interceptors.isEmpty()
+        && (database.listsTenants() || database.access().routing().isPresent())) {
+      throw new SetupException(
+          prefix + "its messages may belong to different tenants",
+          "Declare a TransactionSharingInterceptor that selects the tenant, or remove shareTransaction.");
+    }
+  }
+
+  /**
+   * Processes the messages, and stops at the first failure. The client then repeats all messages
+   * one by one, and the inbox skips those that have been committed.
+   */
+  void process(List<IncomingMessage> messages, Processor processor) throws Exception {
+    int size = currentLimit();
+    for (List<IncomingMessage> shared : partition(messages, size)) {
+      try {
+        processor.process(shared);
+      } catch (Exception e) { // any exception of the application
+        if (shared.size() > 1) {
+          onFailure(e, size);
+        }
+        throw e;
+      }
+    }
+  }
+
+  private List<List<IncomingMessage>> partition(List<IncomingMessage> messages, int size) {
+    List<List<IncomingMessage>> all = new ArrayList<>();
+    Map<Object, List<IncomingMessage>> open = new HashMap<>();
+    for (IncomingMessage message : messages) {
+      Object key = keyOf(message);
+      List<IncomingMessage> shared = open.get(key);
+      if (shared == null || shared.size() == size) {
+        if (config.deliveryMode().ordered()) {
+          open.clear(); // only consecutive messages may share
+        }
+        shared = new ArrayList<>();
+        open.put(key, shared);
+        all.add(shared);
+      }
+      shared.add(message);
+    }
+    return all;
+  }
+
+  /**
+   * Returns a key that is unique if the message must run alone: a request has its own reply, and a
+   * message that has failed is likely to fail again.
+   */
+  private Object keyOf(IncomingMessage message) {
+    if (message.content().received().isRequest() || message.attempt() > 1) {
+      return message;
+    }
+    List<Object> keys = new ArrayList<>();
+    for (TransactionSharingInterceptor interceptor : interceptors) {
+      Object key = interceptor.sharingKey(config.group(), message);
+      keys.add(key == null ? message : key);
+    }
+    return keys;
+  }
+
+  private synchronized int currentLimit() {
+    if (limit < MAX_MESSAGES && nanos.getAsLong() - changedNanos >= RECOVERY_NANOS) {
+      limit *= 2;
+      changedNanos = nanos.getAsLong();
+    }
+    return disabled ? 1 : limit;
+  }
+
+  /** Transactions that began with the same limit halve it only once. */
+  private synchronized void onFailure(Exception failure, int limitAtBegin) {
+    disabled |=
+        CauseChain.of(failure).anyMatch(SharedCalls.NotShareableException.class::isInstance);
+    if (CauseChain.of(failure).anyMatch(TransactionSharing::isConflictOrTimeout)) {
+      limit = Math.min(limit, limitAtBegin / 2);
+      changedNanos = nanos.getAsLong();
+    }
+  }
+
+  private static boolean isConflictOrTimeout(Throwable cause) {
+    // SQLSTATE class 40 contains deadlocks and serialization failures.
+    return cause instanceof ConcurrencyFailureException
+        || cause instanceof QueryTimeoutException
+        || cause instanceof TransactionTimedOutException
+        || (cause instanceof SQLException error
+            && String.valueOf(error.getSQLState()).startsWith("40"));
+  }
+}

@@ -1,0 +1,31 @@
+package io.escrowmq.spring.internal.messages;
+
+import io.escrowmq.spring.IncomingMessage;
+import java.util.Optional;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.support.GenericMessage;
+
+/** Presents a received message in the forms that listener methods can take. */
+public final class MessageArguments {
+
+  private MessageArguments() {}
+
+  /** Returns a Spring message with the body and the {@link ReceivedHeaders}. */
+  public static Message<byte[]> withHeaders(IncomingMessage message) {
+    return new GenericMessage<>(message.body(), new ReceivedHeaders(message));
+  }
+
+  /** Returns whether the type represents a whole message rather than a payload. */
+  public static boolean isWhole(Class<?> type) {
+    return type == IncomingMessage.class
+        || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
+  }
+
+  /** Returns the message as an argument of the given type; empty if the type is a payload type. */
+  public static Optional<Object> as(IncomingMessage message, Class<?> type) {
+    if (OfficialClientDetector.IS_PRESENT && OfficialMessage.fits(type)) {
+      return Optional.of(message.content().official().message());
+    }
+    return type.isInstance(message) ? Optional.of(message) : Optional.empty();
+  }
+}

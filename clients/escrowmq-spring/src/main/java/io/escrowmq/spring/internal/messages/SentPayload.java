@@ -1,0 +1,59 @@
+package io.escrowmq.spring.internal.messages;
+
+import io.escrowmq.spring.EscrowHandler;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
+import org.springframework.messaging.converter.MessageConversionException;
+import org.springframework.messaging.converter.MessageConverter;
+
+/**
+ * The result of converting a payload. It shares no mutable value with the caller or the converter.
+ *
+ * @param headers the headers of a Spring message, and those that are needed to read the bytes back
+ */
+public record SentPayload(ByteBuffer body, SentHeaders headers) {
+
+  static final MessageHeaders NO_HEADERS = new MessageHeaders(Map.of());
+
+  /**
+   * Converts a payload, or the payload and headers of a Spring message.
+   *
+   * @param contentType overrides the content type of a Spring message
+   */
+  public static SentPayload of(
+      Object payload, @Nullable String contentType, MessageConverter converter) {
+    if (payload instanceof Message<?> message) {
+      SentHeaders own = SentHeaders.of(message);
+      SentPayload content =
+          of(
+              message.getPayload(),
+              contentType == null ? own.properties().get(MessageHeaders.CONTENT_TYPE) : contentType,
+              converter);
+      return new SentPayload(content.body(), own.withDefaults(content.headers()));
+    }
+    Message<?> converted = converter.toMessage(payload, charsetFor(payload, contentType));
+    if (converted == null || !(converted.getPayload() instanceof byte[] bytes)) {
+      throw new MessageConversionException(
+          "no message converter can serialize a " + payload.getClass().getName());
+    }
+    SentHeaders headers = SentHeaders.ofConverter(converted);
+    PayloadType.nameOf(payload.getClass())
+        .ifPresent(name -> headers.properties().putIfAbsent(EscrowHandler.TYPE_HEADER, name));
+    return new SentPayload(ByteBuffer.wrap(bytes.clone()), headers);
+  }
+
+  /**
+   * Passes a content type with a charset to the converter of a text, because listeners decode by
+   * that charset.
+   */
+  private static MessageHeaders charsetFor(Object payload, @Nullable String contentType) {
+    return payload instanceof CharSequence
+            && contentType != null
+            && contentType.contains("charset=")
+        ? new MessageHeaders(Map.of(MessageHeaders.CONTENT_TYPE, contentType))
+        : NO_HEADERS;
+  }
+}

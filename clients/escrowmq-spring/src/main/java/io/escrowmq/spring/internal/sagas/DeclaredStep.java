@@ -1,0 +1,98 @@
+package io.escrowmq.spring.internal.sagas;
+
+import io.escrowmq.inbox.Fence;
+import io.escrowmq.saga.LocalTransactions;
+import io.escrowmq.saga.LocalTransactions.Purpose;
+import io.escrowmq.saga.Step;
+import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.SagaStep;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import java.util.Map;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * A saga step that is declared by annotated methods.
+ *
+ * @param transactions the transaction of each method that commits together with the step's row in
+ *     {@code escrow_step}
+ */
+public record DeclaredStep(
+    Step<Object, Object> step,
+    SagaStep annotation,
+    Map<LocalTransactions.Purpose, MethodTransaction> transactions) {
+
+  /** Whether the step's methods hold a database connection while they call an external service. */
+  boolean callsOutsideInTransaction() {
+    return annotation.outside() && annotation.transactional();
+  }
+
+  /** Returns the step's transactions, each with the settings of the method that it calls. */
+  public LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
+    MethodTransaction usual = database.transactions().defaultTransaction();
+    Fence fence =
+        database.transactions().database().schema().map(Fence::inSchema).orElseGet(Fence::create);
+    return new LocalTransactions() {
+      @Override
+      public Fence fence() {
+        return fence;
+      }
+
+      // This overload is used to store the answer of a step that called answerLater(). The caller
+      // may already hold a connection, so the connection limit does not apply.
+      @Override
+      public <T> T run(Work<T> work) throws Exception {
+        if (TransactionSynchronizationManager.isActualTransactionActive()
+            && TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+          throw new IllegalStateException(
+              "step "
+                  + step.name()
+                  + " was answered within a read-only transaction, which cannot store the"
+                  + " answer: remove readOnly, or answer outside the transaction");
+        }
+        // Spring would also join a transaction that has ended, which never commits the answer.
+        return CurrentTransaction.canCommitWrites()
+            ? usual.run(work::on)
+            : usual.runAlone(work::on);
+      }
+
+      @Override
+      public <T> T run(Purpose purpose, Work<T> work) throws Exception {
+        MethodTransaction transaction = transactions.getOrDefault(purpose, usual);
+        return limit.run(
+            purpose != Purpose.FENCE && callsOutsideInTransaction(),
+            () ->
+                transaction.runAlone(connection -> {
+                  // Registered only if needed, because any callback costs two statements on MySQL.
+                  if (!annotation.attemptTimeout().isEmpty()
+                      && TransactionSynchronizationManager.isSynchronizationActive()) {
+                    TransactionSynchronizationManager.registerSynchronization(
+                        new CompletionCallback(work));
+                  }
+                  return work.on(connection);
+                }));
+      }
+    };
+  }
+
+  /** Ends the attempt's timeout before the application's after-commit callbacks run. */
+  private record CompletionCallback(LocalTransactions.Work<?> work)
+      implements TransactionSynchronization {
+    @Override
+    public int getOrder() {
+      return Ordered.HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+      work.afterCompletion();
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      work.afterCompletion();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.TransactionMode;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects the commit path of an application with a database, and runs the background work of all
+ * paths. That work does not depend on the mode, because other instances may use or have used
+ * another mode. Thread-safe.
+ */
+public final class DatabasePaths implements CommitPath, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(DatabasePaths.class);
+
+  static final String NO_JOURNAL =
+      "messages cannot join transactions: the database has neither the function"
+          + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring-tables.md),"
+          + " or set escrowmq.client.create-tables=always";
+
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
+
+  private final TransactionMode mode;
+  private final BusinessDatabase database;
+  private final HalfMessagePath half;
+  private final OutboxPath outbox;
+  private final AfterCommitPath afterCommit;
+  private final ScheduledExecutorService background =
+      new ScheduledThreadPoolExecutor(
+          2, DaemonThreads.factory("tables"), new ThreadPoolExecutor.DiscardPolicy());
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
+
+  private record Selection(TransactionMode mode, CommitPath path) {}
+
+  public DatabasePaths(PlainSender plain, OutboxSettings settings, BusinessDatabase database) {
+    this.mode = settings.transactions();
+    this.database = database;
+    this.half = new HalfMessagePath(plain.client(), settings, database);
+    this.outbox = new OutboxPath(plain.client(), settings, database);
+    this.afterCommit = new AfterCommitPath(plain);
+    if (mode == TransactionMode.OUTBOX) {
+      // The first senders may hold all connections of the pool.
+      logFailure(outbox::locateTables);
+    }
+  }
+
+  @Override
+  public Participant join() {
+    startBackgroundWork();
+    try {
+      return selected().path().join();
+    } catch (SQLException e) {
+      throw new SendFailedException("the database cannot be inspected: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void commitLateRows() throws SQLException {
+    if (mode != TransactionMode.AFTER_COMMIT) {
+      database.access().commitBoundConnection();
+    }
+  }
+
+  /**
+   * Starts the background work. Logs a failure instead of throwing, so that the application starts
+   * even if its database is unavailable or lacks tables that only some features need.
+   */
+  public void resume() {
+    startBackgroundWork();
+    try {
+      if (!database.tenants().isEmpty()
+          && selected().mode() == TransactionMode.HALF
+          && !database.access().hasTable(JournalTable.NAME)) {
+        throw new IllegalStateException(NO_JOURNAL);
+      }
+    } catch (SQLException | IllegalStateException e) {
+      log.warn("Transactional messages cannot be sent yet: {}", e.getMessage());
+    }
+  }
+
+  /** Connects ahead of the first message. If that fails, the first message connects. */
+  public void connect() {
+    try {
+      if (selected().mode() == TransactionMode.HALF) {
+        half.connect();
+      }
+      startBackgroundWork();
+    } catch (SQLException | IllegalStateException | SendFailedException e) {
+      log.debug("Could not connect in advance; the first message will try again", e);
+    }
+  }
+
+  public List<OutboxRelay> relays() {
+    return outbox.relays();
+  }
+
+  public Optional<BusinessDatabase> enqueueDatabase() {
+    return Optional.ofNullable(selection.get())
+        .filter(it -> it.mode() == TransactionMode.ENQUEUE)
+        .map(it -> database);
+  }
+
+  private Selection selected() throws SQLException {
+    Selection known = selection.get();
+    if (known != null) {
+      return known;
+    }
+    Selection made =
+        switch (mode) {
+          case OUTBOX -> new Selection(mode, outbox);
+          case HALF -> new Selection(mode, half);
+          case AFTER_COMMIT -> new Selection(mode, afterCommit);
+          case ENQUEUE -> enqueue();
+          case AUTO -> database.access().canEnqueue() ? enqueue() : halfIfInstalled();
+        };
+    if (selection.compareAndSet(null, made)) {
+      log.info(
+          "Messages within transactions: {}",
+          made.mode().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
+    return made;
+  }
+
+  private Selection enqueue() throws SQLException {
+    EnqueuePath path = new EnqueuePath(database, IntakeTable.of(database));
+    return new Selection(TransactionMode.ENQUEUE, () -> path);
+  }
+
+  /** Leaves the choice open while the database supports neither mode. */
+  private Selection halfIfInstalled() throws SQLException {
+    if (!database
+        .access()
+        .inspect(connection -> database.access().exists(connection, JournalTable.NAME))) {
+      throw new IllegalStateException(NO_JOURNAL);
+    }
+    return new Selection(TransactionMode.HALF, half);
+  }
+
+  private void startBackgroundWork() {
+    if (!started.get() && started.compareAndSet(false, true)) {
+      repeat(Duration.ZERO, DISCOVERY_INTERVAL, outbox::refresh);
+      repeat(Duration.ZERO, DISCOVERY_INTERVAL, half::resume);
+      repeat(
+          CLEANUP_INTERVAL, CLEANUP_INTERVAL, () -> half.cleanJournals(System.currentTimeMillis()));
+    }
+  }
+
+  private void repeat(Duration delay, Duration interval, Runnable task) {
+    Future<?> unused =
+        background.scheduleWithFixedDelay(
+            () -> logFailure(task), delay.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void logFailure(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) { // includes any exception of the application's EscrowTenants
+      if (!background.isShutdown()) {
+        log.warn("The check of the messaging tables has failed, and will be repeated", e);
+      }
+    }
+  }
+
+  /** Stops the background work without an interrupt, which would close an embedded database. */
+  @Override
+  public void close() {
+    background.shutdown();
+    outbox.close();
+  }
+}

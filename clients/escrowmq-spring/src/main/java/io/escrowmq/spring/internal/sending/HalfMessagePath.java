@@ -1,0 +1,138 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.SharedClient;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mode {@code TransactionMode.HALF}; {@link HalfTransaction} has the protocol. In every mode,
+ * this class answers check-backs and cleans the journal once the journal has rows. Thread-safe.
+ */
+public final class HalfMessagePath implements CommitPath {
+
+  private static final Logger log = LoggerFactory.getLogger(HalfMessagePath.class);
+
+  private final SharedClient client;
+  private final OutboxSettings settings;
+  private final BusinessDatabase database;
+  private final JournalDirectory journals;
+  private final Lock connecting = new ReentrantLock();
+  private volatile @Nullable HalfProducer producer;
+
+  /** Creates the path, which connects at the first transactional message. */
+  public HalfMessagePath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
+    this.client = client;
+    this.settings = settings;
+    this.database = database;
+    this.journals = new JournalDirectory(database);
+  }
+
+  @Override
+  public Participant join() {
+    return new HalfTransaction(database, journals, connected(), client.address());
+  }
+
+  /**
+   * Connects if a journal has rows, because their transactions may be undecided and this process
+   * must answer their check-backs.
+   */
+  public void resume() {
+    if (producer == null && journals.candidates().values().stream().anyMatch(this::hasRows)) {
+      connected();
+    }
+  }
+
+  private boolean hasRows(BusinessDatabase candidate) {
+    try {
+      return journals.hasRows(candidate);
+    } catch (SQLException e) {
+      log.debug("A journal cannot be read; the next check follows shortly", e);
+      return false;
+    }
+  }
+
+  /** Connects and names the journals, so that the first message need not wait. */
+  void connect() throws SQLException {
+    for (BusinessDatabase tenant : database.tenants().values()) {
+      nameOf(tenant);
+    }
+    connected();
+  }
+
+  public void cleanJournals(long nowMs) {
+    HalfProducer running = producer;
+    if (running != null) {
+      running.cleanJournals(nowMs);
+    }
+  }
+
+  private HalfProducer connected() {
+    HalfProducer running = producer;
+    return running == null ? start() : running;
+  }
+
+  private HalfProducer start() {
+    connecting.lock();
+    try {
+      HalfProducer running = producer;
+      if (running == null) {
+        Duration timeout = Collections.min(List.of(settings.commitTimeout(), Duration.ofDays(1)));
+        running =
+            new HalfProducer(
+                client, settings.group().orElseGet(this::defaultGroup), timeout, journals);
+        running.sweepPeriodically();
+        producer = running;
+      }
+      return running;
+    } catch (IllegalArgumentException e) {
+      throw new SendFailedException(
+          "no connection to " + client.address() + ": " + e.getMessage(), e);
+    } finally {
+      connecting.unlock();
+    }
+  }
+
+  /** Derives the group from the default journal, on a thread that has no current tenant. */
+  private String defaultGroup() {
+    try {
+      return CompletableFuture.supplyAsync(
+              this::readDefaultGroup, task -> DaemonThreads.start("journal", task))
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  private String readDefaultGroup() {
+    if (database.access().needsTenant()) {
+      throw new SetupException(
+          "The application has no name, and no default tenant from which a name could be derived",
+          "Set spring.application.name or escrowmq.client.group.");
+    }
+    try {
+      return SharedClient.UNNAMED + "-" + nameOf(database);
+    } catch (SQLException e) {
+      throw HalfTransaction.journalFailure(e);
+    }
+  }
+
+  private String nameOf(BusinessDatabase tenant) throws SQLException {
+    return tenant
+        .access()
+        .withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
+  }
+}

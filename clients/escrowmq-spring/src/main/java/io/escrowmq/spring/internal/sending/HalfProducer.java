@@ -1,0 +1,115 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Transaction;
+import io.escrowmq.light.Transactions;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.spring.internal.client.SharedClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The application's producer group on the brokers: begins and decides transactions, and answers
+ * check-backs. No method waits for the confirmation of its decision. Thread-safe.
+ */
+final class HalfProducer {
+
+  private static final Logger log = LoggerFactory.getLogger(HalfProducer.class);
+
+  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
+
+  /** Transactions in doubt beyond this limit wait for their check-back. */
+  private static final int MAX_LOOKUPS = 4;
+
+  private final Wire wire;
+  private final Transactions transactions;
+  private final JournalDirectory journals;
+  private final JournalKeys keys;
+  private final JournalCleaner cleaner;
+  private final Set<EarlyHold> earlyHolds = ConcurrentHashMap.newKeySet();
+  private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
+
+  HalfProducer(SharedClient client, String group, Duration timeout, JournalDirectory journals) {
+    this.wire = client.wire();
+    this.transactions =
+        client.get().transactions(group, journals::outcome).timeout(timeout).ordered();
+    this.journals = journals;
+    this.keys = new JournalKeys(group, client.address());
+    this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);
+  }
+
+  /** Expires early holds, as long as the client runs. */
+  void sweepPeriodically() {
+    wire.later(SWEEP_INTERVAL, this::sweepPeriodically);
+    long nowMs = System.currentTimeMillis();
+    earlyHolds.forEach(hold -> hold.expire(nowMs));
+  }
+
+  void cleanJournals(long nowMs) {
+    cleaner.clean(nowMs);
+  }
+
+  String newKey(JournalDirectory.Identity journal) {
+    return keys.next(journal.id(), System.currentTimeMillis());
+  }
+
+  Transaction begin(String key) {
+    return transactions.begin(key);
+  }
+
+  EarlyHold holdEarly(String key, Outgoing message) {
+    return EarlyHold.start(begin(key), message, earlyHolds);
+  }
+
+  /** Adds messages, and waits until all messages of the transaction are held durably. */
+  void hold(Transaction transaction, List<Outgoing> messages) {
+    transaction.sendAll(messages);
+    cleaner.onHeld(transaction.key());
+  }
+
+  /** Sends a decision. An unknown outcome is first read from the journal on another thread. */
+  void decide(Transaction transaction, Outcome outcome) {
+    if (outcome != Outcome.UNKNOWN) {
+      send(transaction, outcome);
+    } else if (lookups.tryAcquire()) {
+      DaemonThreads.start(
+          "journal",
+          () -> {
+            try {
+              send(transaction, journals.outcome(transaction.key()));
+            } finally {
+              lookups.release();
+            }
+          });
+    }
+  }
+
+  private void send(Transaction transaction, Outcome outcome) {
+    if (outcome == Outcome.COMMIT) {
+      LastDecision.set(
+          transaction.commitDeferred().thenRun(() -> cleaner.onFinished(transaction.key())));
+    } else if (outcome == Outcome.ROLLBACK) {
+      Future<?> unused = transaction.rollbackAsync();
+      cleaner.onFinished(transaction.key());
+    }
+  }
+
+  private Optional<Set<String>> undecidedKeys() {
+    try {
+      return Optional.of(transactions.undecidedKeys(keys.prefix()));
+    } catch (ClientException e) {
+      log.debug("The journal rows of other instances are kept until all brokers respond", e);
+      return Optional.empty();
+    }
+  }
+}

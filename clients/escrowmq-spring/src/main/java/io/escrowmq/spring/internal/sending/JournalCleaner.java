@@ -1,0 +1,128 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.tables.PooledConnections;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the journal rows of one producer group that no check-back needs any more, whichever
+ * instance has written them. Rows with keys of other groups, clusters or formats are kept.
+ * Thread-safe.
+ */
+final class JournalCleaner {
+
+  private static final Logger log = LoggerFactory.getLogger(JournalCleaner.class);
+
+  /** Covers check-backs in flight, and a failover to a standby that lacks recent decisions. */
+  static final Duration RETENTION = Duration.ofMinutes(10);
+
+  private static final int PAGE_ROWS = 10_000;
+
+  private final JournalDirectory journals;
+  private final JournalKeys keys;
+  private final Supplier<Optional<Set<String>>> undecidedKeys;
+
+  /** This instance's transactions whose decision no broker has confirmed. */
+  private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the cleaner.
+   *
+   * @param undecidedKeys returns the group's undecided transactions on all brokers, or empty if a
+   *     broker cannot list them. Then only this instance's confirmed transactions are deleted
+   */
+  JournalCleaner(
+      JournalDirectory journals, JournalKeys keys, Supplier<Optional<Set<String>>> undecidedKeys) {
+    this.journals = journals;
+    this.keys = keys;
+    this.undecidedKeys = undecidedKeys;
+  }
+
+  /** Called before the database commits the row of a held transaction. */
+  void onHeld(String key) {
+    unconfirmed.add(key);
+  }
+
+  /** Called when a broker has confirmed the commit, or the transaction has rolled back. */
+  void onFinished(String key) {
+    unconfirmed.remove(key);
+  }
+
+  /** Cleans the journals of all tenants. */
+  void clean(long nowMs) {
+    long cutoffMs = nowMs - RETENTION.toMillis();
+    journals
+        .candidates()
+        .forEach((tenant, database) -> {
+          try {
+            if (journals.hasRows(database)) {
+              clean(database, cutoffMs);
+            }
+          } catch (SQLException e) {
+            log.warn(
+                "Obsolete rows of the journal escrow_tx could not be deleted (tenant '{}')",
+                tenant,
+                e);
+          }
+        });
+    List<String> old = unconfirmed.stream().filter(key -> keys.isOlder(key, cutoffMs)).toList();
+    decided(old).forEach(unconfirmed::remove);
+  }
+
+  private void clean(BusinessDatabase database, long cutoffMs) throws SQLException {
+    Set<String> ids =
+        database.access().withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
+    List<String> page = List.of(keys.boundAt(0));
+    do {
+      String after = page.get(page.size() - 1);
+      page =
+          database
+              .access()
+              .withAutoCommit(it ->
+                  new JournalTable(database, it)
+                      .keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
+      // The brokers are asked after the rows are read: a committed row's message is held by then.
+      List<String> obsolete =
+          decided(
+              page.stream()
+                  .filter(key ->
+                      keys.isOlder(key, cutoffMs)
+                          && ids.contains(JournalKeys.journalId(key).orElseThrow()))
+                  .toList());
+      database.access().withAutoCommit(connection -> delete(database, connection, obsolete));
+    } while (page.size() == PAGE_ROWS);
+  }
+
+  /** Uses read committed, in which MySQL takes no gap locks that would block senders. */
+  private static int delete(BusinessDatabase database, Connection connection, List<String> obsolete)
+      throws SQLException {
+    return PooledConnections.withReadCommitted(
+        connection,
+        same -> {
+          new JournalTable(database, same).delete(obsolete);
+          return obsolete.size();
+        });
+  }
+
+  private List<String> decided(List<String> candidates) {
+    if (candidates.isEmpty()) {
+      return candidates;
+    }
+    Optional<Set<String>> undecided = undecidedKeys.get();
+    return candidates.stream()
+        .filter(key ->
+            undecided.isPresent()
+                ? !undecided.get().contains(key)
+                : keys.isOwn(key) && !unconfirmed.contains(key))
+        .toList();
+  }
+}

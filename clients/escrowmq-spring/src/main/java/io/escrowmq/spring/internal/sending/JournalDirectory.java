@@ -1,0 +1,259 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.journal.Journal;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.tables.SqlErrors;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Identifies the journals of an application, one for each tenant, and reads the outcome of a
+ * transaction from them. A committed row counts in any journal. A missing row counts only in the
+ * journal that the transaction's key names. Thread-safe.
+ *
+ * <p>A journal's id covers its name row and its location, because a schema that was cloned from a
+ * template has the template's name row. With tenants, the id also covers the server's address.
+ */
+final class JournalDirectory {
+
+  private static final Logger log = LoggerFactory.getLogger(JournalDirectory.class);
+
+  private static final long NAMING_WAIT_MS = 2_000;
+
+  private final BusinessDatabase database;
+  private final Journal journal;
+  private final boolean hasTenants;
+  private final Map<Address, Identity> identities = new ConcurrentHashMap<>();
+  private final Map<String, Identity> lastByLogin = new ConcurrentHashMap<>();
+  private final Map<String, Set<String>> idsByTenant = new ConcurrentHashMap<>();
+
+  /** Whether connections with one URL have reached different journals. */
+  private volatile boolean switchesSchemas;
+
+  /** A journal's id for transaction keys, and its {@link JournalTable#location}. */
+  record Identity(String id, String location) {}
+
+  private record Address(String server, String location, String login) {}
+
+  JournalDirectory(BusinessDatabase database) {
+    this.database = database;
+    this.journal = database.schema().map(Journal::inSchema).orElseGet(Journal::create);
+    this.hasTenants = database.listsTenants() || database.access().routing().isPresent();
+  }
+
+  /**
+   * Returns the databases that may have a journal, by tenant. Without a list of tenants, these
+   * include the targets of a routing data source. Such a target may be a read replica, so write
+   * only for keys that have one of its {@link #ids}.
+   */
+  Map<String, BusinessDatabase> candidates() {
+    Map<String, BusinessDatabase> all = new LinkedHashMap<>(database.tenants());
+    if (!database.listsTenants()) {
+      database
+          .access()
+          .routing()
+          .ifPresent(routing ->
+              routing
+                  .getResolvedDataSources()
+                  .forEach(
+                      (key, target) -> all.put("target " + key, database.access().on(target))));
+    }
+    return all;
+  }
+
+  /** Returns the journal that a connection probably reaches. */
+  Optional<Identity> predict(JournalTable table) throws SQLException {
+    return switchesSchemas
+        ? Optional.empty()
+        : Optional.ofNullable(lastByLogin.get(loginOf(table)));
+  }
+
+  /** Returns the journal that a transaction's connection reaches, and names it if necessary. */
+  Identity identify(JournalTable table) throws SQLException {
+    Address address = addressOf(table);
+    Identity identity = identities.get(address);
+    if (identity == null) {
+      List<String> names = table.names();
+      identity =
+          names.isEmpty() ? nameOutsideTransaction(address) : remember(address, names.get(0));
+    }
+    if (identity == null) {
+      // This name is not remembered, because the transaction may roll back.
+      return identity(address, table.addName());
+    }
+    Identity previous = lastByLogin.put(address.login(), identity);
+    if (previous != null && !previous.equals(identity)) {
+      switchesSchemas = true;
+    }
+    return identity;
+  }
+
+  /**
+   * Commits a name separately, so that a check-back finds the journal even if the first transaction
+   * rolls back. The wait is limited, because senders may hold all connections of the pool.
+   */
+  private @Nullable Identity nameOutsideTransaction(Address address) {
+    Runnable naming =
+        () ->
+            candidates()
+                .forEach((tenant, candidate) -> {
+                  try {
+                    candidate
+                        .access()
+                        .withAutoCommit(connection -> {
+                          JournalTable table = new JournalTable(database, connection);
+                          return addressOf(table).equals(address) ? name(table) : "";
+                        });
+                  } catch (SQLException e) {
+                    log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
+                  }
+                });
+    BoundedWait.onNewThread("journal", naming, NAMING_WAIT_MS);
+    return identities.get(address);
+  }
+
+  /** Returns the name of a journal, and creates one if necessary. Needs auto-commit. */
+  String name(JournalTable table) throws SQLException {
+    List<String> names = table.names();
+    String name = names.isEmpty() ? table.addName() : names.get(0);
+    remember(addressOf(table), name);
+    return name;
+  }
+
+  private Address addressOf(JournalTable table) throws SQLException {
+    return new Address(table.url().replaceFirst("[?;].*", ""), table.location(), loginOf(table));
+  }
+
+  private String loginOf(JournalTable table) throws SQLException {
+    return hasTenants ? table.login() : table.url();
+  }
+
+  private Identity remember(Address address, String name) {
+    return identities.computeIfAbsent(address, unused -> identity(address, name));
+  }
+
+  private Identity identity(Address address, String name) {
+    return new Identity(
+        JournalKeys.hash(name, address.location(), hasTenants ? address.server() : ""),
+        address.location());
+  }
+
+  /** Returns the ids of a journal, which has several if instances have named it concurrently. */
+  Set<String> ids(JournalTable table) throws SQLException {
+    Address address = addressOf(table);
+    Set<String> ids = new HashSet<>();
+    table.names().forEach(name -> ids.add(identity(address, name).id()));
+    Optional.ofNullable(identities.get(address)).ifPresent(known -> ids.add(known.id()));
+    return ids;
+  }
+
+  /** Returns whether the database has a journal with the row of a transaction. */
+  boolean hasRows(BusinessDatabase candidate) throws SQLException {
+    return candidate.access().hasRow(JournalTable.NAME, "state <> 'J'");
+  }
+
+  /** Answers a check-back. */
+  Outcome outcome(String key) {
+    String id = JournalKeys.journalId(key).orElse("");
+    Predicate<String> mayOwn =
+        tenant -> id.isEmpty() || idsByTenant.getOrDefault(tenant, Set.of(id)).contains(id);
+    Map<Boolean, List<Map.Entry<String, BusinessDatabase>>> byChance =
+        candidates().entrySet().stream()
+            .collect(Collectors.partitioningBy(it -> mayOwn.test(it.getKey())));
+    SQLException failure = null;
+    try {
+      for (boolean likely : List.of(true, false)) {
+        Optional<Outcome> outcome = outcomeAmong(byChance.getOrDefault(likely, List.of()), key);
+        if (outcome.isPresent()) {
+          return outcome.get();
+        }
+      }
+    } catch (SQLException e) {
+      failure = e;
+    }
+    log.warn(
+        "Transaction {} stays undecided, because this application cannot reach its journal; the"
+            + " server will check back later. An application with tenants must list them in an"
+            + " EscrowTenants bean, and applications with different databases need different names",
+        key,
+        failure);
+    return Outcome.UNKNOWN;
+  }
+
+  /** A rollback needs every candidate's answer, because clones behind one proxy share an id. */
+  private Optional<Outcome> outcomeAmong(
+      List<Map.Entry<String, BusinessDatabase>> candidates, String key) throws SQLException {
+    Set<Outcome> answers = new HashSet<>();
+    SQLException failure = null;
+    for (Map.Entry<String, BusinessDatabase> candidate : candidates) {
+      try {
+        candidate
+            .getValue()
+            .access()
+            .withAutoCommit(it -> outcomeIn(candidate.getKey(), it, key))
+            .ifPresent(answers::add);
+      } catch (SQLException e) {
+        failure = SqlErrors.isMissingTable(e) ? failure : e;
+      }
+      if (answers.contains(Outcome.COMMIT)) {
+        return Optional.of(Outcome.COMMIT);
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return Stream.of(Outcome.UNKNOWN, Outcome.ROLLBACK).filter(answers::contains).findFirst();
+  }
+
+  /** Returns empty if the journal knows nothing about the transaction. */
+  private Optional<Outcome> outcomeIn(String tenant, Connection connection, String key)
+      throws SQLException {
+    JournalTable table = new JournalTable(database, connection);
+    Optional<String> id = JournalKeys.journalId(key);
+    Set<String> ids = ids(table);
+    idsByTenant.put(tenant, ids);
+    if (id.isPresent() && ids.contains(id.get())) {
+      return Optional.of(settle(connection, key));
+    }
+    // A key of the form NAME.UNIQUE names the default journal, whichever tenant has the row.
+    boolean onlyJournal = id.isEmpty() && !hasTenants && !switchesSchemas;
+    if (onlyJournal && table.names().stream().anyMatch(name -> key.startsWith(name + "."))) {
+      return Optional.of(settle(connection, key));
+    }
+    return journal
+        .written(connection, key)
+        .filter(committed -> committed || onlyJournal)
+        .map(JournalDirectory::outcomeOf);
+  }
+
+  /**
+   * Returns the final outcome of a transaction; see {@link Journal#hasCommitted}.
+   *
+   * @param connection reaches the journal that the key names, and has no open transaction
+   */
+  Outcome settle(Connection connection, String key) throws SQLException {
+    return journal
+        .hasCommitted(connection, key)
+        .map(JournalDirectory::outcomeOf)
+        .orElse(Outcome.UNKNOWN);
+  }
+
+  private static Outcome outcomeOf(boolean committed) {
+    return committed ? Outcome.COMMIT : Outcome.ROLLBACK;
+  }
+}

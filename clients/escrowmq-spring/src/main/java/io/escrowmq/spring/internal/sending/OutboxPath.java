@@ -1,0 +1,259 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.outbox.OutboxReceipt;
+import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.outbox.OutboxTable;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.tables.SqlErrors;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mode {@link TransactionMode#OUTBOX}: inserts messages into {@code escrow_outbox}, and runs
+ * one relay for each tenant's table. In other modes, a relay runs only while its table has rows.
+ * Thread-safe.
+ */
+final class OutboxPath implements CommitPath, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(OutboxPath.class);
+
+  static final String TABLE = "escrow_outbox";
+
+  /**
+   * Limits a send's wait for a new tenant, because senders may hold all connections of the pool.
+   */
+  private static final long LOCATE_WAIT_MS = 5_000;
+
+  private final SharedClient client;
+  private final BusinessDatabase database;
+  private final OutboxTable table;
+  private final boolean selected;
+  private final Lock locating = new ReentrantLock();
+  private final Map<String, Place> placeByTenant = new HashMap<>();
+  private final Set<String> failingTenants = new HashSet<>();
+  private final Map<Place, ServedTable> tables = new ConcurrentHashMap<>();
+  private volatile Map<String, List<ServedTable>> byLocation = Map.of();
+  private volatile boolean closed;
+
+  /** Tenants with equal places share a table, and therefore a relay. */
+  private record Place(String location, String login) {}
+
+  OutboxPath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
+    OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
+    this.client = client;
+    this.database = database;
+    this.table = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
+    this.selected = settings.transactions() == TransactionMode.OUTBOX;
+  }
+
+  @Override
+  public Participant join() {
+    Set<OutboxRelay> relays = new HashSet<>();
+    return new Participant() {
+      @Override
+      public void add(MessageDraft message) {
+        for (ServedTable served : byLocation.getOrDefault(insert(message).location(), List.of())) {
+          served.start().ifPresent(relays::add);
+        }
+      }
+
+      // A commit that has thrown may have succeeded; the relay's polling finds those rows.
+      @Override
+      public void complete(boolean commitReturned) {
+        if (commitReturned) {
+          relays.forEach(OutboxRelay::wake);
+        }
+      }
+    };
+  }
+
+  private OutboxReceipt insert(MessageDraft message) {
+    try {
+      return database
+          .access()
+          .inTransaction(
+              connection -> table.sendIfServed(connection, message.outgoing(), this::isServed))
+          .orElseThrow(() ->
+              new IllegalStateException(
+                  message
+                      + " was sent into a table escrow_outbox that no relay serves: list the"
+                      + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"));
+    } catch (SQLException | IllegalArgumentException e) {
+      if (e instanceof SQLException cause && SqlErrors.isMissingTable(cause)) {
+        throw new IllegalStateException(
+            "messages cannot join transactions: the table escrow_outbox is missing. Create it"
+                + " (docs/spring-tables.md), or set escrowmq.client.create-tables=always",
+            e);
+      }
+      throw new SendFailedException(
+          message + " was not written to escrow_outbox: " + e.getMessage(), e);
+    }
+  }
+
+  /** Looks for a new tenant on another thread, which, like a relay, has no current tenant. */
+  private boolean isServed(String location) {
+    if (!byLocation.containsKey(location)) {
+      BoundedWait.onNewThread("tenants", () -> search(location), LOCATE_WAIT_MS);
+    }
+    return byLocation.containsKey(location);
+  }
+
+  private void search(String location) {
+    try {
+      if (!locating.tryLock(LOCATE_WAIT_MS, TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    try {
+      if (!byLocation.containsKey(location)) {
+        locate(false);
+      }
+      if (!byLocation.containsKey(location)) {
+        // A known tenant may have moved to another server.
+        locate(true);
+      }
+    } finally {
+      locating.unlock();
+    }
+  }
+
+  /** Follows the list of tenants, and starts the relays that are missing. */
+  void refresh() {
+    locateTables();
+    tables.values().forEach(ServedTable::start);
+  }
+
+  void locateTables() {
+    locating.lock();
+    try {
+      locate(!selected);
+    } finally {
+      locating.unlock();
+    }
+  }
+
+  private void locate(boolean includeKnown) {
+    Map<String, BusinessDatabase> tenants = database.tenants();
+    placeByTenant.keySet().retainAll(tenants.keySet());
+    failingTenants.retainAll(tenants.keySet());
+    tenants.forEach((name, tenant) -> {
+      if (includeKnown || !placeByTenant.containsKey(name)) {
+        locate(name, tenant);
+      }
+    });
+    tables.forEach((place, served) -> {
+      if (!place.equals(placeByTenant.get(served.tenant))) {
+        tables.remove(place);
+        served.stop();
+        if (selected) {
+          log.info(
+              "The relay {} has stopped, because its tenant was removed or has moved",
+              relayName(served.tenant));
+        }
+      }
+    });
+    tenants.forEach((name, tenant) -> {
+      Place place = placeByTenant.get(name);
+      if (place != null) {
+        tables.computeIfAbsent(place, unused -> new ServedTable(name, tenant.access().source()));
+      }
+    });
+    Map<String, List<ServedTable>> index = new HashMap<>();
+    tables.forEach((place, served) ->
+        index.computeIfAbsent(place.location(), unused -> new ArrayList<>()).add(served));
+    byLocation = index;
+  }
+
+  private void locate(String name, BusinessDatabase tenant) {
+    try {
+      if (selected || tenant.access().hasRow(TABLE, "1 = 1")) {
+        placeByTenant.put(
+            name,
+            tenant
+                .access()
+                .withAutoCommit(it -> new Place(table.location(it), DatabaseAccess.login(it))));
+      } else {
+        placeByTenant.remove(name);
+      }
+      failingTenants.remove(name);
+    } catch (SQLException e) {
+      if (failingTenants.add(name) && !closed) {
+        log.warn(
+            "The table escrow_outbox of {} cannot be read yet: {}",
+            relayName(name),
+            e.getMessage());
+      }
+    }
+  }
+
+  private String relayName(String tenant) {
+    return tenant.isEmpty() ? client.group() : client.group() + "/" + tenant;
+  }
+
+  List<OutboxRelay> relays() {
+    return tables.values().stream().flatMap(served -> Stream.ofNullable(served.relay)).toList();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    tables.values().forEach(ServedTable::stop);
+  }
+
+  /** A table and its relay, which starts on first use. */
+  private final class ServedTable {
+    private final String tenant;
+    private final DataSource source;
+    private volatile @Nullable OutboxRelay relay;
+    private boolean stopped;
+
+    private ServedTable(String tenant, DataSource source) {
+      this.tenant = tenant;
+      this.source = source;
+    }
+
+    private synchronized Optional<OutboxRelay> start() {
+      if (relay == null && !stopped && !closed) {
+        relay = OutboxRelay.start(relayName(tenant), source, table, client.get());
+      }
+      return Optional.ofNullable(relay);
+    }
+
+    private void stop() {
+      OutboxRelay running;
+      synchronized (this) {
+        stopped = true;
+        running = relay;
+        relay = null;
+      }
+      if (running != null) {
+        running.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Sent;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.SendReceipt;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.FailureNotices;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/** Sends messages outside transactions. Thread-safe. */
+public record PlainSender(SharedClient client) {
+
+  public SendReceipt send(MessageDraft draft) {
+    try {
+      return receipt(draft, client.get().send(draft.outgoing()));
+    } catch (ClientException | IllegalArgumentException | IllegalStateException e) {
+      throw failed(draft, e);
+    }
+  }
+
+  /**
+   * Sends a message without waiting for the response. Blocks only while too many messages are
+   * unacknowledged.
+   */
+  public CompletableFuture<SendReceipt> sendAsync(MessageDraft draft) {
+    CompletableFuture<SendReceipt> stored = new CompletableFuture<>();
+    try {
+      CompletableFuture<?> unused =
+          client
+              .wire()
+              .sendPaced(draft.outgoing())
+              .handle((sent, failure) ->
+                  failure == null
+                      ? stored.complete(receipt(draft, sent))
+                      : stored.completeExceptionally(failed(draft, failure)));
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      stored.completeExceptionally(failed(draft, e));
+    }
+    return stored;
+  }
+
+  /**
+   * Sends the messages of a transaction that has already committed, so a failed send cannot roll it
+   * back. If a send fails while no name server is reachable, the remaining messages fail at once
+   * instead of each waiting for the timeout.
+   *
+   * @param lost notified of each message that is not known to be stored
+   */
+  void sendAfterCommit(
+      List<MessageDraft> drafts, BiConsumer<MessageDraft, SendFailedException> lost) {
+    ClientException outage = null;
+    for (MessageDraft draft : drafts) {
+      if (outage != null) {
+        lost.accept(draft, failed(draft, outage));
+        continue;
+      }
+      try {
+        send(draft);
+      } catch (SendFailedException e) {
+        lost.accept(draft, e);
+        if (e.getCause() instanceof ClientException cause && client.wire().isCutOff()) {
+          outage = cause;
+        }
+      }
+    }
+  }
+
+  public Received request(MessageDraft request, Duration timeout) {
+    try {
+      Received reply =
+          client.wire().request(FailureNotices.acceptNotices(request.outgoing()), timeout);
+      FailureNotices.check(reply);
+      return reply;
+    } catch (ClientException e) {
+      throw e.kind() == ClientException.Kind.NO_REPLY
+          ? new SendFailedException(request + " received no reply within " + timeout, e)
+          : failed(request, e);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw failed(request, e);
+    }
+  }
+
+  private SendFailedException failed(MessageDraft draft, Throwable cause) {
+    return new SendFailedException(
+        draft + " is not known to be stored (" + client.address() + "): " + cause.getMessage(),
+        cause);
+  }
+
+  private static SendReceipt receipt(MessageDraft message, Sent sent) {
+    return new SendReceipt(
+        sent.id(),
+        message.deliverAt() == null
+            ? Optional.of(new SendReceipt.Place(sent.broker(), sent.queue(), sent.offset()))
+            : Optional.empty());
+  }
+}

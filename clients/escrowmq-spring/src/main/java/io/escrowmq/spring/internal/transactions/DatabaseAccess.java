@@ -1,0 +1,262 @@
+package io.escrowmq.spring.internal.transactions;
+
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Action;
+import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.TableSchema;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The connections and catalog queries of a {@link BusinessDatabase}. Thread-safe. */
+public final class DatabaseAccess {
+  private static final Logger log = LoggerFactory.getLogger(DatabaseAccess.class);
+
+  private final BusinessDatabase database;
+  private final DataSource source;
+  private final TableSchema schema;
+  private final Function<DataSource, BusinessDatabase> tenantFactory;
+
+  public DatabaseAccess(
+      BusinessDatabase database,
+      DataSource source,
+      TableSchema schema,
+      Function<DataSource, BusinessDatabase> tenantFactory) {
+    this.database = database;
+    this.source = source;
+    this.schema = schema;
+    this.tenantFactory = tenantFactory;
+  }
+
+  public DataSource source() {
+    return source;
+  }
+
+  /** Returns the database of one tenant. */
+  public BusinessDatabase on(DataSource tenant) {
+    return tenantFactory.apply(tenant);
+  }
+
+  /** Returns the routing data source behind any of Spring's proxies. */
+  public Optional<AbstractRoutingDataSource> routing() {
+    DataSource target = source;
+    while (target instanceof DelegatingDataSource proxy && proxy.getTargetDataSource() != null) {
+      target = proxy.getTargetDataSource();
+    }
+    return target instanceof AbstractRoutingDataSource found
+        ? Optional.of(found)
+        : Optional.empty();
+  }
+
+  /** Returns whether the data source cannot connect, because this thread has no tenant. */
+  public boolean needsTenant() {
+    Optional<AbstractRoutingDataSource> routing = routing();
+    try {
+      if (routing.isPresent()) {
+        // This call selects the target without taking a connection.
+        boolean unused = routing.get().isWrapperFor(Connection.class);
+      }
+      return false;
+    } catch (SQLException | RuntimeException e) { // any exception of the application's routing
+      log.trace("The routing DataSource has no target for this thread", e);
+      return true;
+    }
+  }
+
+  /**
+   * Runs an action within the current transaction.
+   *
+   * @throws IllegalStateException if the current transaction does not belong to this database
+   */
+  public <T> T inTransaction(Action<T> action) throws SQLException {
+    // Read the thread-bound resource before calling getConnection, which may itself bind one.
+    @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
+    boolean own =
+        CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
+    if (!own) {
+      throw wrongDatabase();
+    }
+    Connection connection = DataSourceUtils.getConnection(target(source));
+    try {
+      if (connection.getAutoCommit()) {
+        throw wrongDatabase();
+      }
+      return action.apply(connection);
+    } catch (SQLException | RuntimeException e) {
+      if (SqlErrors.isReadOnly(e) && TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, e));
+      }
+      throw e;
+    } finally {
+      DataSourceUtils.releaseConnection(connection, target(source));
+    }
+  }
+
+  /** Evicts after the rollback, which would otherwise fail and hide the original error. */
+  private record Eviction(Connection connection, Exception failure)
+      implements TransactionSynchronization {
+    @Override
+    public void afterCompletion(int status) {
+      PooledConnections.evictIfReadOnly(connection, failure);
+    }
+  }
+
+  private static IllegalStateException wrongDatabase() {
+    return new IllegalStateException(
+        "the current transaction does not belong to the database that is used for"
+            + " messaging: its transaction manager uses another DataSource. Mark the correct"
+            + " DataSource as @Primary, or send outside the transaction");
+  }
+
+  /**
+   * Returns the data source that transaction managers bind, which is the target behind any
+   * transaction-aware proxy.
+   */
+  public static DataSource target(DataSource source) {
+    DataSource target = source;
+    while (target instanceof TransactionAwareDataSourceProxy proxy
+        && proxy.getTargetDataSource() != null) {
+      target = proxy.getTargetDataSource();
+    }
+    return target;
+  }
+
+  /** Runs a repeatable action on a connection of its own, in auto-commit mode. */
+  public <T> T withAutoCommit(Action<T> action) throws SQLException {
+    return PooledConnections.withAutoCommit(target(source), action);
+  }
+
+  private <T> T read(Action<T> query) throws SQLException {
+    try (Connection connection = target(source).getConnection()) {
+      PooledConnections.correctAutoCommit(connection);
+      return query.apply(connection);
+    }
+  }
+
+  /** Commits the writes that were made on the transaction's connection after Spring's commit. */
+  public void commitBoundConnection() throws SQLException {
+    if (TransactionSynchronizationManager.getResource(target(source))
+            instanceof ConnectionHolder holder
+        && holder.getConnectionHandle() != null
+        && !holder.getConnection().getAutoCommit()) {
+      holder.getConnection().commit();
+    }
+  }
+
+  /**
+   * Runs a query of the catalog. Uses the current transaction if there is one, because senders may
+   * hold all connections of the pool, and otherwise the first tenant.
+   */
+  public <T> T inspect(Action<T> query) throws SQLException {
+    if (CurrentTransaction.canCommitWrites()) {
+      return inTransaction(query);
+    }
+    return database.tenants().values().stream()
+        .findFirst()
+        .orElseThrow(() -> new SQLException("the application has no tenant"))
+        .access()
+        .read(query);
+  }
+
+  /** Returns whether the function {@code escrowmq_send} exists. */
+  public boolean canEnqueue() throws SQLException {
+    String sql =
+        "select 1 from pg_proc where proname = 'escrowmq_send' and pg_function_is_visible(oid)";
+    return inspect(connection -> isPostgres(connection) && returnsRow(connection, sql));
+  }
+
+  /**
+   * Returns whether the table exists for each of the {@link BusinessDatabase#tenants}, and can be
+   * read.
+   */
+  public boolean hasTable(String name) throws SQLException {
+    for (BusinessDatabase tenant : database.tenants().values()) {
+      if (!tenant.access().read(connection -> exists(connection, name))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the name of a messaging table for use in SQL. */
+  public String qualified(String table) {
+    return schema.qualify(table);
+  }
+
+  /** Returns whether the table exists, and has a row that meets an SQL condition. */
+  public boolean hasRow(String table, String condition) throws SQLException {
+    return read(connection ->
+        exists(connection, table)
+            && returnsRow(connection, "select 1 from " + qualified(table) + " where " + condition));
+  }
+
+  /** Returns whether the table exists, and throws if the application may not read it. */
+  public boolean exists(Connection connection, String table) throws SQLException {
+    if (isAbsentFromCatalog(connection, table)) {
+      return false;
+    }
+    try {
+      returnsRow(connection, "select 1 from " + qualified(table) + " where 1 = 0");
+      return true;
+    } catch (SQLException e) {
+      if (SqlErrors.isMissingTable(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Avoids a failed query, which PostgreSQL and MariaDB's driver would log. */
+  private boolean isAbsentFromCatalog(Connection connection, String table) throws SQLException {
+    if (isPostgres(connection)) {
+      return returnsRow(
+          connection, "select 1 where to_regclass('" + qualified(table) + "') is null");
+    }
+    String container = schema.name().map(name -> "'" + name + "'").orElse("database()");
+    return product(connection).matches("MySQL|MariaDB")
+        && !returnsRow(
+            connection,
+            "select 1 from information_schema.tables where table_schema = "
+                + container
+                + " and table_name = '"
+                + table
+                + "'");
+  }
+
+  /** Returns a connection's URL and user, by either of which a proxy may select the database. */
+  public static String login(Connection connection) throws SQLException {
+    return connection.getMetaData().getURL() + " " + connection.getMetaData().getUserName();
+  }
+
+  private static boolean returnsRow(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setMaxRows(1);
+      try (ResultSet rows = statement.executeQuery(sql)) {
+        return rows.next();
+      }
+    }
+  }
+
+  private static boolean isPostgres(Connection connection) throws SQLException {
+    return product(connection).startsWith("PostgreSQL");
+  }
+
+  private static String product(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName();
+  }
+}

@@ -1,0 +1,64 @@
+package io.escrowmq.spring.internal.transactions;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The resource-local transaction of a JPA provider. Within one step of Spring's commit, a provider
+ * flushes, commits and calls its post-commit listeners, so only the provider knows whether the
+ * transaction is still open. Uses reflection, because most applications lack the JPA API.
+ */
+final class JpaTransaction {
+
+  private static final @Nullable Method ENTITY_MANAGER =
+      method("org.springframework.orm.jpa.EntityManagerHolder", "getEntityManager");
+  private static final @Nullable Method TRANSACTION =
+      method("jakarta.persistence.EntityManager", "getTransaction");
+  private static final @Nullable Method IS_ACTIVE =
+      method("jakarta.persistence.EntityTransaction", "isActive");
+
+  private final @Nullable Object transaction;
+
+  private JpaTransaction(@Nullable Object transaction) {
+    this.transaction = transaction;
+  }
+
+  /** Returns the active JPA transaction among the resources that a manager has bound. */
+  static Optional<JpaTransaction> among(Collection<Object> resources) {
+    for (Object resource : resources) {
+      if (ENTITY_MANAGER != null && ENTITY_MANAGER.getDeclaringClass().isInstance(resource)) {
+        JpaTransaction found =
+            new JpaTransaction(call(TRANSACTION, call(ENTITY_MANAGER, resource)));
+        if (found.isActive()) {
+          return Optional.of(found);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  boolean isActive() {
+    return Boolean.TRUE.equals(call(IS_ACTIVE, transaction));
+  }
+
+  private static @Nullable Object call(@Nullable Method method, @Nullable Object target) {
+    try {
+      return method == null || target == null ? null : ReflectionUtils.invokeMethod(method, target);
+    } catch (IllegalStateException noLocalTransaction) {
+      // The entity manager is closed, or belongs to a JTA transaction.
+      return null;
+    }
+  }
+
+  private static @Nullable Method method(String type, String name) {
+    ClassLoader loader = JpaTransaction.class.getClassLoader();
+    return ClassUtils.isPresent("jakarta.persistence.EntityManager", loader)
+            && ClassUtils.isPresent(type, loader)
+        ? ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(type, loader), name)
+        : null;
+  }
+}

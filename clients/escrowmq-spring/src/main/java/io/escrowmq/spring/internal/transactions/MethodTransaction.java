@@ -1,0 +1,171 @@
+package io.escrowmq.spring.internal.transactions;
+
+import io.escrowmq.spring.BusinessDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Runs a listener, step, undo or confirm method in one transaction with its inbox or step row.
+ * {@code HandlerMethodValidator} creates it from the method's own {@code @Transactional}.
+ * Thread-safe.
+ *
+ * @param nested whether Spring calls the method after a savepoint
+ */
+public record MethodTransaction(
+    BusinessDatabase database,
+    PlatformTransactionManager manager,
+    TransactionDefinition definition,
+    boolean nested) {
+
+  private static final ThreadLocal<Boolean> BEGINNING = ThreadLocal.withInitial(() -> false);
+
+  /** The work of one transaction, which may throw any exception. */
+  @FunctionalInterface
+  public interface Work<T> {
+    T on(Connection connection) throws Exception;
+  }
+
+  /**
+   * Runs the work and commits. If the work throws, rolls back and rethrows the exception.
+   *
+   * @param work must not return null. Its last statement must fail if the database has rolled the
+   *     transaction back, because the commit would succeed silently
+   */
+  public <T> T run(Work<T> work) throws Exception {
+    TransactionStatus status = begin();
+    T result;
+    try {
+      requireIsolation(status);
+      result = database.access().inTransaction(connection -> runWatched(work, connection));
+      SilentRollbackDetector.verifiedSoFar();
+    } catch (Failure e) {
+      rollBack(status, e.cause);
+      throw e.cause;
+    } catch (SQLException | RuntimeException | Error e) {
+      rollBack(status, e);
+      throw e;
+    }
+    manager.commit(status);
+    return result;
+  }
+
+  private TransactionStatus begin() {
+    BEGINNING.set(true);
+    try {
+      return manager.getTransaction(definition);
+    } finally {
+      BEGINNING.remove();
+    }
+  }
+
+  /**
+   * Returns whether {@link #run} is beginning a transaction on this thread. The work itself detects
+   * a rollback of that transaction, so no savepoint is needed.
+   */
+  static boolean isBeginning() {
+    return BEGINNING.get();
+  }
+
+  /**
+   * Like {@link #run}, but suspends a transaction that an interceptor has begun. A step's reply is
+   * sent after this method returns, so the work must be committed by then.
+   */
+  public <T> T runAlone(Work<T> work) throws Exception {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+      return run(work);
+    }
+    DefaultTransactionDefinition own = new DefaultTransactionDefinition(definition);
+    own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    return new MethodTransaction(database, manager, own, nested).run(work);
+  }
+
+  /**
+   * Throws if the method has joined a transaction, for example an interceptor's, whose isolation
+   * level differs from the declared level. Joining cannot change the level.
+   */
+  private void requireIsolation(TransactionStatus status) {
+    int wanted = definition.getIsolationLevel();
+    if (!status.isNewTransaction()
+        && wanted != TransactionDefinition.ISOLATION_DEFAULT
+        && !Objects.equals(
+            wanted, TransactionSynchronizationManager.getCurrentTransactionIsolationLevel())) {
+      throw new IllegalStateException(
+          definition.getName()
+              + " declares an isolation level, but was called within a transaction that has"
+              + " another level: do not begin a transaction in an interceptor");
+    }
+  }
+
+  private <T> T runWatched(Work<T> work, Connection connection) {
+    MethodSavepoint savepoint = new MethodSavepoint();
+    if (nested) {
+      TransactionSynchronizationManager.registerSynchronization(savepoint);
+    }
+    T result;
+    try {
+      result = work.on(connection);
+    } catch (Exception e) { // any exception of the application
+      throw new Failure(e);
+    }
+    if (savepoint.rolledBack) {
+      throw new UnexpectedRollbackException(
+          definition.getName() + " returned, but has marked its transaction as rollback-only");
+    }
+    return result;
+  }
+
+  private void rollBack(TransactionStatus status, Throwable cause) {
+    try {
+      manager.rollback(status);
+    } catch (RuntimeException e) {
+      e.addSuppressed(cause);
+      throw e;
+    }
+  }
+
+  /**
+   * Detects that a {@code NESTED} method was rolled back to its savepoint. Such a rollback undoes
+   * the method's effects, but keeps the inbox or step row.
+   */
+  private static final class MethodSavepoint implements TransactionSynchronization {
+    private @Nullable Object first;
+    private boolean rolledBack;
+
+    @Override
+    public void savepoint(Object savepoint) {
+      if (first == null) {
+        first = savepoint;
+      }
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      rolledBack |= savepoint.equals(first);
+    }
+  }
+
+  /**
+   * Carries an exception of the application through {@code BusinessDatabase.inTransaction}, whose
+   * only checked exception is {@code SQLException}.
+   */
+  private static final class Failure extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final Exception cause;
+
+    private Failure(Exception cause) {
+      super(cause);
+      this.cause = cause;
+    }
+  }
+}

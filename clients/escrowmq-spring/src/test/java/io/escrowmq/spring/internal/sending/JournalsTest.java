@@ -1,0 +1,186 @@
+package io.escrowmq.spring.internal.sending;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.journal.Journal;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.Drafts;
+import io.escrowmq.spring.EscrowTenants;
+import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.tables.ApplicationTable;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** Tests which journal answers a check-back, and which rows the cleaner deletes. */
+class JournalsTest {
+
+  private static final long NOW_MS = 1_800_000_000_000L;
+  private static final long OLD_MS = NOW_MS - JournalCleaner.RETENTION.toMillis() - 1;
+  private static final ServerAddress CLUSTER = ServerAddress.of("b:9876, a:9876");
+  private static final String NAME = "0123456789ab";
+
+  private final JournalKeys keys = new JournalKeys("bank", CLUSTER);
+  private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+  /** Returns a schema that has the same name row as all others, as if cloned from a template. */
+  private BusinessDatabase cloned(String schema) throws SQLException {
+    new JdbcTemplate(new DriverManagerDataSource(url)).execute("create schema " + schema);
+    BusinessDatabase database =
+        new BusinessDatabase(new DriverManagerDataSource(url + ";SCHEMA=" + schema));
+    database.createTables();
+    row(database, "journal:" + NAME, "J");
+    return database;
+  }
+
+  private static String row(BusinessDatabase database, String key, String state) {
+    new JdbcTemplate(database.access().source())
+        .update("insert into escrow_tx (tx_id, state) values (?, ?)", key, state);
+    return key;
+  }
+
+  private static List<String> rows(BusinessDatabase database) {
+    return new JdbcTemplate(database.access().source())
+        .queryForList("select tx_id from escrow_tx where state <> 'J'", String.class);
+  }
+
+  private static String id(BusinessDatabase application, BusinessDatabase tenant)
+      throws SQLException {
+    return tenant
+        .access()
+        .withAutoCommit(
+            it -> new JournalDirectory(application).identify(new JournalTable(tenant, it)).id());
+  }
+
+  @Test
+  void theKeyFormatIsFixed() {
+    assertThat(JournalKeys.hash(NAME, "bank.public", "")).isEqualTo("91d54b1e33d84daa");
+    assertThat(keys.next("91d54b1e33d84daa", NOW_MS))
+        .startsWith("67f42db0-1a3185c5000-91d54b1e33d84daa-")
+        .hasSize(Journal.MAX_CHARACTERS);
+  }
+
+  @Test
+  void aMissingRowCountsOnlyInTheJournalThatTheKeyNames() throws SQLException {
+    BusinessDatabase north = cloned("north");
+    BusinessDatabase south = cloned("south");
+    String key = keys.next(id(south, south), NOW_MS);
+
+    assertThat(new JournalDirectory(north).outcome(key)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(new JournalDirectory(south).outcome(key)).isEqualTo(Outcome.ROLLBACK);
+    assertThat(rows(north)).isEmpty();
+  }
+
+  /** Unnamed H2 databases have one URL, like databases that a proxy selects by the user's name. */
+  @Test
+  void clonesWithOneAddressAreAllAskedAndAllRelayed() throws SQLException {
+    try (SingleConnectionDataSource north =
+            new SingleConnectionDataSource("jdbc:h2:mem:", "north", "", true);
+        SingleConnectionDataSource south =
+            new SingleConnectionDataSource("jdbc:h2:mem:", "south", "", true)) {
+      BusinessDatabase application =
+          new BusinessDatabase(north)
+              .withTenants(EscrowTenants.of(Map.of("north", north, "south", south)));
+      application.createTables();
+      application.create(ApplicationTable.OUTBOX);
+      application.tenants().values().forEach(tenant -> row(tenant, "journal:" + NAME, "J"));
+      String id = id(application, application.access().on(south));
+      String committed = row(application.access().on(south), keys.next(id, NOW_MS), "C");
+      JournalDirectory journals = new JournalDirectory(application);
+
+      assertThat(id(application, application.access().on(north))).isEqualTo(id);
+      assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
+      assertThat(journals.outcome(keys.next(id, NOW_MS))).isEqualTo(Outcome.ROLLBACK);
+
+      OutboxSettings settings =
+          new OutboxSettings(
+              Optional.empty(), TransactionMode.OUTBOX, OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
+      try (SharedClient client = Drafts.unconnected();
+          OutboxPath outbox = new OutboxPath(client, settings, application)) {
+        outbox.refresh();
+        assertThat(outbox.relays()).hasSize(2);
+      }
+    }
+  }
+
+  @Test
+  void keysOfReleasedVersionsAreAnswered() throws SQLException {
+    BusinessDatabase north = cloned("north");
+    BusinessDatabase south = cloned("south");
+    JournalDirectory alone = new JournalDirectory(north);
+    JournalDirectory both =
+        new JournalDirectory(
+            north.withTenants(
+                EscrowTenants.of(
+                    Map.of("north", north.access().source(), "south", south.access().source()))));
+
+    assertThat(alone.outcome(row(north, NAME + ".1", "C"))).isEqualTo(Outcome.COMMIT);
+    assertThat(alone.outcome(NAME + ".2")).isEqualTo(Outcome.ROLLBACK);
+    assertThat(alone.outcome("ba9876543210.3")).isEqualTo(Outcome.UNKNOWN);
+    assertThat(alone.outcome(UUID.randomUUID().toString())).isEqualTo(Outcome.UNKNOWN);
+    assertThat(both.outcome(row(south, NAME + ".2", "C"))).isEqualTo(Outcome.COMMIT);
+    assertThat(both.outcome(NAME + ".4")).isEqualTo(Outcome.UNKNOWN);
+  }
+
+  @Test
+  void theCleanerDeletesOnlyOldDecidedRowsOfItsGroup() throws SQLException {
+    BusinessDatabase south = cloned("south");
+    BusinessDatabase application =
+        cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.access().source())));
+    String id = id(application, south);
+    JournalKeys stopped = new JournalKeys("bank", CLUSTER);
+    String undecided = stopped.next(id, OLD_MS);
+    List<String> kept =
+        List.of(
+            undecided,
+            stopped.next(id, NOW_MS),
+            new JournalKeys("bank", ServerAddress.of("other:9876")).next(id, OLD_MS),
+            new JournalKeys("shop", CLUSTER).next(id, OLD_MS),
+            NAME + ".1",
+            "order-7",
+            keys.boundAt(1) + "-plain");
+    kept.forEach(key -> row(south, key, "C"));
+    row(south, stopped.next(id, OLD_MS), "R");
+    new JdbcTemplate(south.access().source())
+        .batchUpdate(
+            "insert into escrow_tx (tx_id, state) values (?, 'C')",
+            Stream.generate(() -> new Object[] {stopped.next(id, OLD_MS)}).limit(10_001).toList());
+
+    new JournalCleaner(
+            new JournalDirectory(application), keys, () -> Optional.of(Set.of(undecided)))
+        .clean(NOW_MS);
+
+    assertThat(rows(south)).containsExactlyInAnyOrderElementsOf(kept);
+  }
+
+  @Test
+  void withoutTheBrokersListOnlyOwnConfirmedRowsAreDeleted() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    String id = id(database, database);
+    JournalCleaner cleaner =
+        new JournalCleaner(new JournalDirectory(database), keys, Optional::empty);
+    String foreign = row(database, new JournalKeys("bank", CLUSTER).next(id, OLD_MS), "C");
+    String unconfirmed = row(database, keys.next(id, OLD_MS), "C");
+    String confirmed = row(database, keys.next(id, OLD_MS), "C");
+    cleaner.onHeld(unconfirmed);
+    cleaner.onHeld(confirmed);
+    cleaner.onFinished(confirmed);
+
+    cleaner.clean(NOW_MS);
+    cleaner.clean(NOW_MS);
+
+    assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
+  }
+}
