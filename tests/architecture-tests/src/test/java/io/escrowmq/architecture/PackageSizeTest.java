@@ -24,7 +24,7 @@ final class PackageSizeTest {
    * by becoming public, and thus promised.
    */
   private static final Set<String> PROMISED =
-      Set.of("io.escrowmq.spi.protocol", "io.escrowmq.spi.storage", "io.escrowmq.spring");
+      Set.of("io.escrowmq.spi.protocol", "io.escrowmq.spi.storage");
 
   @Test
   void packagesStaySmall() throws IOException {
