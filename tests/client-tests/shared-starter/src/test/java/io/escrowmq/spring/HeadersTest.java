@@ -77,7 +77,7 @@ class HeadersTest {
 
   @Test
   void copiedHeadersNameTheTypeOfTheNewPayload() {
-    Message<byte[]> received = fixture.sent(new Opened("a")).withHeaders();
+    Message<byte[]> received = MessageArguments.withHeaders(fixture.sent(new Opened("a")));
     Message<Closed> next =
         MessageBuilder.withPayload(new Closed("a")).copyHeaders(received.getHeaders()).build();
 
