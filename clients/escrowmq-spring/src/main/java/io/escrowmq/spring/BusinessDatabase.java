@@ -152,11 +152,7 @@ public final class BusinessDatabase {
     }
   }
 
-  /**
-   * Returns the connections and queries. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Returns the connections and queries. Not part of the API. */
   public DatabaseAccess access() {
     return access;
   }

@@ -123,11 +123,7 @@ public class EscrowTemplate {
     return new GenericMessage<>(answer.body(), answer.content().properties());
   }
 
-  /**
-   * Converts the payload of a received message. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Converts the payload of a received message. Not part of the API. */
   public Object payload(org.springframework.messaging.Message<byte[]> message, PayloadType wanted) {
     return converter.read(message, wanted);
   }
@@ -140,11 +136,7 @@ public class EscrowTemplate {
     return outbox.client();
   }
 
-  /**
-   * Converts the payload of a reply. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Converts the payload of a reply. Not part of the API. */
   public SentPayload converted(Object payload) {
     return converted(payload, null);
   }

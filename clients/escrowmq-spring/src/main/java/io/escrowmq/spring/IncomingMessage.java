@@ -18,11 +18,7 @@ public final class IncomingMessage {
   private final Received message;
   private final MessageContent content;
 
-  /**
-   * Wraps a received message. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Wraps a received message. Not part of the API. */
   public IncomingMessage(MessageContent content) {
     this.message = content.received();
     this.content = content;
@@ -109,11 +105,7 @@ public final class IncomingMessage {
     return message.sentAt();
   }
 
-  /**
-   * Returns the modifiable parts. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Returns the modifiable parts. Not part of the API. */
   public MessageContent content() {
     return content;
   }

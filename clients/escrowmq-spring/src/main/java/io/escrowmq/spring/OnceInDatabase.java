@@ -42,11 +42,7 @@ public final class OnceInDatabase {
         database, new TransactionManagerSelector(target, managers).select(preferred));
   }
 
-  /**
-   * Returns the implementation. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Returns the implementation. Not part of the API. */
   public InboxTransactions transactions() {
     return transactions;
   }

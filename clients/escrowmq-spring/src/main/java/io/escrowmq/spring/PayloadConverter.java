@@ -67,11 +67,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
     return new ListenerMethodFactory(this);
   }
 
-  /**
-   * Reads the payload of a received message. Not part of the API.
-   *
-   * @hidden
-   */
+  /** Reads the payload of a received message. Not part of the API. */
   public Object read(Message<?> message, PayloadType wanted) {
     Object contentType = message.getHeaders().get(MessageHeaders.CONTENT_TYPE);
     Object payload = fromMessage(message, wanted.getParameterType(), wanted);
