@@ -68,7 +68,7 @@ final class JournalTable {
     return String.valueOf(connection.getMetaData().getURL());
   }
 
-  /** See {@link BusinessDatabase#login}; MySQL's driver needs a round trip. */
+  /** See {@link DatabaseAccess#login}; MySQL's driver needs a round trip. */
   String login() throws SQLException {
     return DatabaseAccess.login(connection);
   }
