@@ -19,6 +19,7 @@ import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.runtime.AppendPoller;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.CounterRates;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -41,6 +42,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -72,6 +74,8 @@ final class BrokerComponents {
   private final CounterRates rates;
   private final SagaEngine sagas;
   private final TopicCleaner cleaner;
+  private final List<BrokerFeature> features;
+  private final BrokerFeature.QueueWatcher[] queueWatchers;
 
   /**
    * Removes the append listener, the retention registration and the poller when closed. Null once
@@ -102,6 +106,22 @@ final class BrokerComponents {
         .changes()
         .setReports(operations.groups().progress(), core.unread(), core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
+    // Features close in this order. Sagas stop before admission control rejects their writes, and
+    // the others wake their waiting requests only after it rejects new requests.
+    features =
+        List.of(
+            sagas,
+            core.admissionControl(),
+            streams.engine,
+            links,
+            outboxes,
+            reading.pullService,
+            deviceSupport,
+            core.quotas().manager());
+    queueWatchers =
+        features.stream()
+            .filter(BrokerFeature.QueueWatcher.class::isInstance)
+            .toArray(BrokerFeature.QueueWatcher[]::new);
   }
 
   private boolean readsAsStream(String group, String topic) {
@@ -277,7 +297,7 @@ final class BrokerComponents {
   }
 
   void start() {
-    links.start();
+    features.forEach(BrokerFeature::loadState);
     BrokerRuntime runtime = core.runtime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
@@ -295,7 +315,7 @@ final class BrokerComponents {
 
     core.delivery().start();
     core.coordinator().recordSpansWith(runtime.spans());
-    sagas.start();
+    features.forEach(BrokerFeature::start);
     BrokerSettings settings = core.settings();
     periodicTaskRunner.every(
         settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
@@ -318,19 +338,16 @@ final class BrokerComponents {
   }
 
   private void appended(QueueId queue) {
-    reading.pullService.appended(queue);
-    sagas.appended(queue);
-    streams.engine.appended(queue);
-    links.appended(queue);
-    deviceSupport.appended(queue);
+    for (BrokerFeature.QueueWatcher watcher : queueWatchers) {
+      watcher.appended(queue);
+    }
   }
 
   private Set<QueueId> watchedQueues() {
-    Set<QueueId> all = new HashSet<>(reading.pullService.watchedQueues());
-    all.addAll(sagas.watchedQueues());
-    all.addAll(streams.engine.watchedQueues());
-    all.addAll(links.watchedQueues());
-    all.addAll(deviceSupport.watchedQueues());
+    Set<QueueId> all = new HashSet<>();
+    for (BrokerFeature.QueueWatcher watcher : queueWatchers) {
+      all.addAll(watcher.watchedQueues());
+    }
     return all;
   }
 
@@ -353,21 +370,12 @@ final class BrokerComponents {
     Map<String, Long> statistics = new TreeMap<>();
     core.addTo(statistics);
     cleaner.addTo(statistics);
-    reading.pullService.addTo(statistics);
-    deviceSupport.addTo(statistics);
-    sagas.addTo(statistics);
-    links.addTo(statistics);
+    features.forEach(feature -> feature.addTo(statistics));
     return statistics;
   }
 
   private void stopServing() {
-    sagas.close();
-    core.admissionControl().close();
-    streams.engine.close();
-    links.close();
-    outboxes.close();
-    reading.pullService.close();
-    core.quotas().manager().close();
+    features.forEach(BrokerFeature::close);
   }
 
   boolean drain(Duration timeout) {
@@ -395,13 +403,7 @@ final class BrokerComponents {
     stopServing();
     listening.close();
     periodicTaskRunner.close();
-    core.clock().close();
-    core.delivery().close();
-    // The remaining steps may block.
-    core.coordinator().close();
-    core.checks().close();
-    core.offsets().close();
-    core.history().close();
+    core.close();
     return true;
   }
 

@@ -214,6 +214,17 @@ record BrokerCore(
     }
   }
 
+  /** Stops the background work of these components. */
+  void close() {
+    clock.close();
+    delivery.close();
+    // The remaining steps may block.
+    coordinator.close();
+    checks.close();
+    offsets.close();
+    history.close();
+  }
+
   /** Returns the engine's retention clock, or creates a clock if the engine has none. */
   private static RetentionClock retentionClockOf(Storage storage, TimeSource time) {
     return storage

@@ -12,6 +12,7 @@ import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DeliverySpans;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Serves pull requests: validates each request, reads and filters messages, and long-polls if none
  * are available.
  */
-public final class PullService implements ConsumeServices {
+public final class PullService implements ConsumeServices, BrokerFeature.QueueWatcher {
 
   /**
    * The maximum number of reads for one response when no message passes the filter. The client then
@@ -116,6 +117,7 @@ public final class PullService implements ConsumeServices {
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
+  @Override
   public void close() {
     waiters.close();
     handover().close();
@@ -145,11 +147,13 @@ public final class PullService implements ConsumeServices {
   }
 
   /** Wakes the requests that wait for messages in the queue. Does not block. */
+  @Override
   public void appended(QueueId queue) {
     waiters.appended(queue);
     popService.appended(queue);
   }
 
+  @Override
   public Set<QueueId> watchedQueues() {
     Set<QueueId> queues = popService.watchedQueues();
     queues.addAll(waiters.queues());
@@ -163,6 +167,7 @@ public final class PullService implements ConsumeServices {
     registry.consumers().modes().expire();
   }
 
+  @Override
   public void addTo(Map<String, Long> statistics) {
     popService.addTo(statistics);
     statistics.put("waiting-pulls", (long) waiters.count());

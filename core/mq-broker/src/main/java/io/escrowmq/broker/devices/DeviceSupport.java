@@ -2,6 +2,7 @@ package io.escrowmq.broker.devices;
 
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.GroupTable;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
  * Provides the services that device protocols need in addition to the standard broker services.
  * Thread-safe.
  */
-public final class DeviceSupport {
+public final class DeviceSupport implements BrokerFeature.QueueWatcher {
 
   private final DevicePublisher sending;
   private final DeviceQueues queues;
@@ -99,6 +100,7 @@ public final class DeviceSupport {
   }
 
   /** Adds the gauges for metrics. Served from memory. */
+  @Override
   public void addTo(Map<String, Long> statistics) {
     statistics.put("retained-messages", retained.size());
     statistics.put(
@@ -107,11 +109,13 @@ public final class DeviceSupport {
   }
 
   /** Notifies watchers that the queue has new messages. Does not block. */
+  @Override
   public void appended(QueueId queue) {
     queues.appended(queue);
   }
 
   /** Returns the queues that device protocols watch for new messages. */
+  @Override
   public Set<QueueId> watchedQueues() {
     return queues.watchedQueues();
   }

@@ -3,6 +3,7 @@ package io.escrowmq.broker.links;
 import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Composes the link components of one broker. Has no threads and opens no connections. Thread-safe.
  */
-public final class LinkEngine {
+public final class LinkEngine implements BrokerFeature.QueueWatcher {
 
   /** The site name of a server that does not set {@code escrowmq.site}. */
   public static final String DEFAULT_SITE = "centre";
@@ -91,7 +92,8 @@ public final class LinkEngine {
    * Loads the stored state of all links, and records this start of the broker. Must run before the
    * broker appends any message.
    */
-  public void start() {
+  @Override
+  public void loadState() {
     source.incarnations().start(source.outbound().load());
     sites.load();
   }
@@ -216,11 +218,13 @@ public final class LinkEngine {
   }
 
   /** Wakes the reads that wait for the queue. Does not block. */
+  @Override
   public void appended(QueueId queue) {
     source.waiters().wake(queue.topic());
   }
 
   /** Returns the queues for which reads are waiting. */
+  @Override
   public List<QueueId> watchedQueues() {
     return source.waiters().topics().stream()
         .flatMap(topic -> topicManager.allQueues(topic).stream())
@@ -228,6 +232,7 @@ public final class LinkEngine {
   }
 
   /** Adds the gauges for metrics. Served from memory. */
+  @Override
   public void addTo(Map<String, Long> statistics) {
     List<LinkedSite> all = sites.listed();
     statistics.put(BrokerStatistics.LINK_SITES, (long) all.size());
@@ -253,6 +258,7 @@ public final class LinkEngine {
   }
 
   /** Ends the waiting reads. Call after the broker has stopped serving. */
+  @Override
   public void close() {
     closed.complete(true);
     source.waiters().topics().forEach(source.waiters()::wake);

@@ -2,6 +2,7 @@ package io.escrowmq.broker.outbox;
 
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.AdmittedMessage.MessageWrite;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * effect after a later claim. Writes are synced whatever the store's setting, because the relay
  * deletes its rows after the response. Thread-safe.
  */
-public final class OutboxService implements OutboxServices {
+public final class OutboxService implements OutboxServices, BrokerFeature {
 
   private static final Logger LOG = LoggerFactory.getLogger(OutboxService.class);
   private static final long MAX_WAIT_MS = 10_000;
@@ -215,6 +216,7 @@ public final class OutboxService implements OutboxServices {
   }
 
   /** Completes the waiting requests. */
+  @Override
   public void close() {
     relays.wakeAll();
   }

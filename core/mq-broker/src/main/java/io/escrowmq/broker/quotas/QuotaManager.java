@@ -1,5 +1,6 @@
 package io.escrowmq.broker.quotas;
 
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.topics.TopicManager;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * both, so a caller cannot use up the quota of a topic that it may not access. The broker's own
  * writes do not pass through these services. Thread-safe.
  */
-public final class QuotaManager implements QuotaLimiter, AutoCloseable {
+public final class QuotaManager implements QuotaLimiter, AutoCloseable, BrokerFeature {
 
   private final RateQuotas usersIn;
   private final RateQuotas usersOut;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Controls whether the broker serves requests, and limits the message bytes in flight to the store.
  * Never blocks. Thread-safe.
  */
-public final class BrokerAdmissionControl {
+public final class BrokerAdmissionControl implements BrokerFeature {
 
   private final long maxInFlightBytes;
   private final AtomicLong inFlightBytes = new AtomicLong();
@@ -110,6 +110,7 @@ public final class BrokerAdmissionControl {
     return inFlightBytes.get() > 0 || requests.get() > 0;
   }
 
+  @Override
   public void close() {
     open = false;
   }

@@ -4,6 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.topics.TopicManager;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * batch at a time. All of its state is also in the store, so startup reads one row regardless of
  * the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
  */
-public final class SagaEngine implements AutoCloseable {
+public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatcher {
   /** How long a saga is retained after it ends. */
   public static final Duration RETENTION = Duration.ofDays(7);
 
@@ -107,6 +108,7 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /** Resumes from the progress in the store. Blocks to read one row. */
+  @Override
   public void start() {
     if (isUsed()) {
       metrics.progress = tables.progress();
@@ -136,11 +138,13 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /** Returns the queue to watch for new messages, for stores that must be polled. */
+  @Override
   public Set<QueueId> watchedQueues() {
     return isUsed() ? Set.of(SagaTables.EVENTS) : Set.of();
   }
 
   /** Called when a queue has new messages. Never blocks. */
+  @Override
   public void appended(QueueId queue) {
     if (queue.equals(SagaTables.EVENTS) && isUsed()) {
       startPolling();
@@ -382,6 +386,7 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /** Adds the saga statistics, omitting those that the store fails to provide. */
+  @Override
   public void addTo(Map<String, Long> statistics) {
     metrics.addTo(statistics);
     try {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -37,7 +38,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Serves the instances of stream applications. Has no thread of its own. Thread-safe. */
-public final class StreamEngine implements StreamServices {
+public final class StreamEngine implements StreamServices, BrokerFeature.QueueWatcher {
   /**
    * The maximum number of attempts to take over tasks. A former owner has at most one commit in
    * flight, which may be applied between the read and the write.
@@ -103,15 +104,18 @@ public final class StreamEngine implements StreamServices {
   }
 
   /** Wakes the requests that wait for messages in the queue. Does not block. */
+  @Override
   public void appended(QueueId queue) {
     fetchWaiters.appended(queue);
   }
 
+  @Override
   public Set<QueueId> watchedQueues() {
     return fetchWaiters.watchedQueues();
   }
 
   /** Wakes all waiting requests. */
+  @Override
   public void close() {
     fetchWaiters.wakeAll();
   }
