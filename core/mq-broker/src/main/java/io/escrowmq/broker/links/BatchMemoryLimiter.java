@@ -1,8 +1,10 @@
 package io.escrowmq.broker.links;
 
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +31,7 @@ final class BatchMemoryLimiter {
 
   <T> T run(int sizeBytes, Supplier<T> work) {
     int permits = Math.min(sizeBytes, capacityBytes);
-    if (!ReadWaiters.await(freeBytes, permits, ACQUIRE_TIMEOUT_MS)) {
+    if (!tryAcquire(permits)) {
       throw new BrokerException(
           ErrorCode.OVERLOADED, "too many link batches are in progress", "Retry later.");
     }
@@ -37,6 +39,14 @@ final class BatchMemoryLimiter {
       return work.get();
     } finally {
       freeBytes.release(permits);
+    }
+  }
+
+  private boolean tryAcquire(int permits) {
+    try {
+      return freeBytes.tryAcquire(permits, ACQUIRE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw LinkEndpoint.interrupted(e);
     }
   }
 }

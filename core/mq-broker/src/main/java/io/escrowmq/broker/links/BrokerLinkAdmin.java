@@ -238,7 +238,7 @@ final class BrokerLinkAdmin implements LinkAdmin {
     }
     tables.write(List.of(tables.audit("link.replay", site, Map.of("topic", topic))));
     topics.allQueues(topic).forEach(queue -> source.replays().add(site, queue));
-    source.waiters().wake(topic);
+    source.waiters().wake(it -> it.topics().contains(topic));
     return true;
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.broker.links;
 
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
 import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.MessageFingerprint;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -287,7 +289,7 @@ final class InboundWrite implements AutoCloseable {
       if (permit.delayMs() > 0) {
         admissionControl.checkOpen();
         quotaWaitMs += permit.delayMs();
-        boolean _ = ReadWaiters.await(new Semaphore(0), 1, permit.delayMs());
+        pause(permit.delayMs());
       }
     } while (!permit.granted());
   }
@@ -304,5 +306,13 @@ final class InboundWrite implements AutoCloseable {
   @Override
   public void close() {
     retainedCallbacks.forEach(it -> it.accept(stored));
+  }
+
+  private static void pause(long delayMs) {
+    try {
+      boolean _ = new Semaphore(0).tryAcquire(delayMs, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw LinkEndpoint.interrupted(e);
+    }
   }
 }

@@ -94,7 +94,7 @@ public final class LinkComponents {
             this::newAssembler,
             new IncarnationLog(storage, tables, randomIds.getAsLong()),
             new OutboundTopics(settings, storage, topics, groups, offsets, retentionClock, tables),
-            new ReadWaiters(),
+            WaitingRead.newWaiters(),
             new BatchMemoryLimiter(settings.limits().maxInFlightBytes()),
             new ReplayRequests());
     return new LinkEngine(

@@ -220,7 +220,7 @@ public final class LinkEngine implements BrokerFeature.QueueWatcher {
   /** Wakes the reads that wait for the queue. Does not block. */
   @Override
   public void appended(QueueId queue) {
-    source.waiters().wake(queue.topic());
+    source.waiters().appended(queue);
   }
 
   /** Returns the queues for which reads are waiting. */
@@ -261,7 +261,7 @@ public final class LinkEngine implements BrokerFeature.QueueWatcher {
   @Override
   public void close() {
     closed.complete(true);
-    source.waiters().topics().forEach(source.waiters()::wake);
+    source.waiters().wake(_ -> true);
   }
 
   /** Runs a non-blocking task when the broker stops serving. */

@@ -15,6 +15,7 @@ import io.escrowmq.broker.links.protocol.ResumeRules;
 import io.escrowmq.broker.links.protocol.SourceDescription;
 import io.escrowmq.broker.links.protocol.SourceDescription.Comparison;
 import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.TopicAttributes;
@@ -34,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ final class LinkSource {
   private final BiFunction<LinkPeer, Integer, BatchAssembler> newAssembler;
   private final IncarnationLog incarnations;
   private final OutboundTopics outbound;
-  private final ReadWaiters waiters;
+  private final AppendWaiters<WaitingRead> waiters;
   private final BatchMemoryLimiter memory;
   private final ReplayRequests replays;
 
@@ -67,7 +67,7 @@ final class LinkSource {
       BiFunction<LinkPeer, Integer, BatchAssembler> newAssembler,
       IncarnationLog incarnations,
       OutboundTopics outbound,
-      ReadWaiters waiters,
+      AppendWaiters<WaitingRead> waiters,
       BatchMemoryLimiter memory,
       ReplayRequests replays) {
     this.storage = storage;
@@ -92,7 +92,7 @@ final class LinkSource {
     return outbound;
   }
 
-  ReadWaiters waiters() {
+  AppendWaiters<WaitingRead> waiters() {
     return waiters;
   }
 
@@ -267,14 +267,11 @@ final class LinkSource {
       throw LinkEndpoint.staleSession("the source has restarted");
     }
     long deadlineMs = time.steadyMs() + request.waitMs();
-    Semaphore appended = new Semaphore(0);
-    try (var _ =
-        waiters.register(
-            peer.site(),
-            request.topics().stream().map(ReadRequest.TopicCursors::topic).toList(),
-            appended)) {
+    List<String> topicNames =
+        request.topics().stream().map(ReadRequest.TopicCursors::topic).toList();
+    try (var waiter = waiters.register(new WaitingRead(peer.site(), topicNames))) {
       for (boolean first = true; ; first = false) {
-        int _ = appended.drainPermits();
+        waiter.reset();
         List<BatchAssembler.Backlog> backlogs = backlogs(peer, request, first);
         boolean throttled =
             backlogs.removeIf(
@@ -288,11 +285,12 @@ final class LinkSource {
                       .assemble(backlogs, request.sequence()));
         }
         long leftMs = deadlineMs - time.steadyMs();
-        if (leftMs <= 0
-            || !(ReadWaiters.await(appended, 1, throttled ? QUOTA_POLL_MS : leftMs) || throttled)) {
+        if (leftMs <= 0 || !(waiter.await(throttled ? QUOTA_POLL_MS : leftMs) || throttled)) {
           return LinkBatch.EMPTY;
         }
       }
+    } catch (InterruptedException e) {
+      throw LinkEndpoint.interrupted(e);
     }
   }
 

@@ -45,8 +45,8 @@ final class RateQuota {
 
   private final QuotaEntity entity;
   private final TimeSource time;
-  private final TokenBucket messages;
-  private final TokenBucket bytes;
+  private final RateLimit messages;
+  private final RateLimit bytes;
   private long usedNanos;
   private int openReads;
   private long refusingUntilMs = Long.MIN_VALUE;
@@ -61,8 +61,8 @@ final class RateQuota {
     this.entity = entity;
     this.time = time;
     this.usedNanos = time.nanos();
-    this.messages = new TokenBucket(messageKind, usedNanos);
-    this.bytes = new TokenBucket(byteKind, usedNanos);
+    this.messages = new RateLimit(messageKind, usedNanos);
+    this.bytes = new RateLimit(byteKind, usedNanos);
   }
 
   synchronized void setLimits(QuotaLimits limits) {
@@ -134,17 +134,17 @@ final class RateQuota {
 
   /** Counts a refusal, and returns its error. */
   synchronized BrokerException refuse() {
-    TokenBucket bucket = exceeded();
-    bucket.refused++;
+    RateLimit rate = exceeded();
+    rate.refused++;
     return new BrokerException(
         ErrorCode.THROTTLED,
         "%s has exceeded its quota of %s %s; the request had no effect"
-            .formatted(entity.text(), bucket.limit(), bucket.kind.unit()),
+            .formatted(entity.text(), rate.limit(), rate.kind.unit()),
         "Retry after a second and slow down, or raise the limit %s with './mq quota set'."
-            .formatted(bucket.kind.label()));
+            .formatted(rate.kind.label()));
   }
 
-  private TokenBucket exceeded() {
+  private RateLimit exceeded() {
     return !messages.isLimited() || bytes.debtMs(usedNanos) > messages.debtMs(usedNanos)
         ? bytes
         : messages;
@@ -183,18 +183,18 @@ final class RateQuota {
     return maxRead(bytes, requested);
   }
 
-  private int maxRead(TokenBucket bucket, int requested) {
-    return bucket.isLimited() ? (int) Math.min(requested, share(bucket)) : requested;
+  private int maxRead(RateLimit rate, int requested) {
+    return rate.isLimited() ? (int) Math.min(requested, share(rate)) : requested;
   }
 
   /**
    * Returns the number of tokens that one read may use. The number grows with the bucket's unused
    * tokens, because a reader with slow round trips could otherwise not reach its quota.
    */
-  private long share(TokenBucket bucket) {
+  private long share(RateLimit rate) {
     int shares = SHARES_PER_READ * Math.max(1, openReads);
-    long base = Math.max(1, bucket.limit() / Math.max(READS_PER_SECOND, shares));
-    return Math.max(base, bucket.balance() / shares);
+    long base = Math.max(1, rate.limit() / Math.max(READS_PER_SECOND, shares));
+    return Math.max(base, rate.balance() / shares);
   }
 
   /**
@@ -213,8 +213,8 @@ final class RateQuota {
   synchronized List<QuotaUsage> usage() {
     long nowNanos = time.nanos();
     return Stream.of(messages, bytes)
-        .filter(TokenBucket::isLimited)
-        .map(bucket -> bucket.usage(entity, nowNanos))
+        .filter(RateLimit::isLimited)
+        .map(rate -> rate.usage(entity, nowNanos))
         .toList();
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -38,7 +39,7 @@ final class BrokerStreamAdmin implements StreamDesk {
   private final InputQueues inputQueues;
   private final StoredAuditLog audit;
   private final ApplicationRegistry registry;
-  private final FetchWaiters fetchWaiters;
+  private final AppendWaiters<WaitingFetch> fetchWaiters;
 
   BrokerStreamAdmin(
       BrokerSettings settings,
@@ -50,7 +51,7 @@ final class BrokerStreamAdmin implements StreamDesk {
       InputQueues inputQueues,
       StoredAuditLog audit,
       ApplicationRegistry registry,
-      FetchWaiters fetchWaiters) {
+      AppendWaiters<WaitingFetch> fetchWaiters) {
     this.settings = settings;
     this.storage = storage;
     this.time = time;
@@ -152,7 +153,7 @@ final class BrokerStreamAdmin implements StreamDesk {
     } finally {
       application.changeLock.unlock();
       application.assign(TaskAssignment::incrementRevision);
-      fetchWaiters.wake(application.name());
+      fetchWaiters.wake(fetch -> fetch.application().equals(application.name()));
     }
   }
 

@@ -4,6 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.ClockMonitor;
@@ -27,7 +28,7 @@ public final class StreamComponents {
   private final BlockStorage storage;
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
-  private final FetchWaiters waiters;
+  private final AppendWaiters<WaitingFetch> waiters;
 
   /** Loads the applications from the store. Blocks. */
   public StreamComponents(
@@ -65,7 +66,7 @@ public final class StreamComponents {
             tables,
             inputQueues,
             audit);
-    waiters = new FetchWaiters();
+    waiters = WaitingFetch.newWaiters();
     StreamEventReader events = newEventReader(time, admissionControl, offsets, checks, ids, clock);
     engine =
         new StreamEngine(

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
@@ -53,7 +54,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
   private final StreamTables tables;
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
-  private final FetchWaiters fetchWaiters;
+  private final AppendWaiters<WaitingFetch> fetchWaiters;
   private final StreamEventReader events;
   private final StreamCommitter streamCommitter;
 
@@ -66,7 +67,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
       StreamTables tables,
       InputQueues inputQueues,
       ApplicationRegistry registry,
-      FetchWaiters fetchWaiters,
+      AppendWaiters<WaitingFetch> fetchWaiters,
       StreamEventReader events,
       StreamCommitter streamCommitter) {
     this.settings = settings;
@@ -111,13 +112,13 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
 
   @Override
   public Set<QueueId> watchedQueues() {
-    return fetchWaiters.watchedQueues();
+    return fetchWaiters.requests().flatMap(it -> it.queues().stream()).collect(Collectors.toSet());
   }
 
   /** Wakes all waiting requests. */
   @Override
   public void close() {
-    fetchWaiters.wakeAll();
+    fetchWaiters.wake(_ -> true);
   }
 
   /** Runs a service call and translates its failures. */
@@ -198,7 +199,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
       long before = application.withAssignment(TaskAssignment::revision);
       Take.Answer answer = take(application, request, from);
       if (answer.revision() != before) {
-        fetchWaiters.wake(application.name());
+        fetchWaiters.wake(fetch -> fetch.application().equals(application.name()));
       }
       return answer;
     });

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -52,7 +53,7 @@ final class StreamEventReader {
   private final ClockMonitor clock;
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
-  private final FetchWaiters fetchWaiters;
+  private final AppendWaiters<WaitingFetch> fetchWaiters;
   private final StoreFrontier storeFrontier;
 
   StreamEventReader(
@@ -66,7 +67,7 @@ final class StreamEventReader {
       ClockMonitor clock,
       InputQueues inputQueues,
       ApplicationRegistry registry,
-      FetchWaiters fetchWaiters,
+      AppendWaiters<WaitingFetch> fetchWaiters,
       StoreFrontier storeFrontier) {
     this.settings = settings;
     this.storage = storage;
@@ -95,7 +96,7 @@ final class StreamEventReader {
       // Renew the frontier and wake the idle instances, because they report their progress only
       // after they have received a newer frontier.
       long _ = storeFrontier.timeMs(0);
-      fetchWaiters.wakeIdle(application.name());
+      fetchWaiters.wake(it -> it.idle() && it.application().equals(application.name()));
     }
     if (request.waitMs() > 0 && !hasUpdates(application, request, queues)) {
       Set<QueueId> wanted = new HashSet<>();
@@ -104,11 +105,14 @@ final class StreamEventReader {
           wanted.add(queues.get(i));
         }
       }
-      try (FetchWaiters.Waiter waiter =
-          fetchWaiters.begin(application.name(), wanted, options.frontierAgeMs() > 0)) {
+      try (var waiter =
+          fetchWaiters.register(
+              new WaitingFetch(application.name(), wanted, options.frontierAgeMs() > 0))) {
         if (!hasUpdates(application, request, queues)) {
-          waiter.await(request.waitMs());
+          boolean _ = waiter.await(request.waitMs());
         }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
       admissionControl.checkOpen();
     }

@@ -1,12 +1,12 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.broker.runtime.TokenBucket;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Throttles groups that have a limit on messages per second. A pull or pop is admitted while the
@@ -19,10 +19,9 @@ public final class GroupRateLimiter {
   public static final String ATTRIBUTE = "consume.max.tps";
 
   private static final long MAX_RATE = 1_000_000_000;
-  private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final TimeSource time;
-  private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
+  private final Map<String, TokenBucket> buckets = new ConcurrentHashMap<>();
 
   public GroupRateLimiter(TimeSource time) {
     this.time = time;
@@ -49,8 +48,9 @@ public final class GroupRateLimiter {
       return;
     }
     long perSecond = Math.max(1, limit(text));
-    Bucket bucket = buckets.computeIfAbsent(group.name(), _ -> new Bucket(time.nanos()));
-    if (!bucket.hasTokens(perSecond, time.nanos())) {
+    TokenBucket bucket =
+        buckets.computeIfAbsent(group.name(), _ -> new TokenBucket(1, time.nanos()));
+    if (!hasTokens(bucket, perSecond)) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
           "group "
@@ -73,9 +73,11 @@ public final class GroupRateLimiter {
   }
 
   public void recordConsumed(String group, int messages) {
-    Bucket bucket = buckets.get(group);
+    TokenBucket bucket = buckets.get(group);
     if (bucket != null) {
-      bucket.take(messages);
+      synchronized (bucket) {
+        bucket.take(messages);
+      }
     }
   }
 
@@ -88,26 +90,9 @@ public final class GroupRateLimiter {
     }
   }
 
-  /**
-   * A token bucket. The balance is negative after a request that found more messages than there
-   * were tokens.
-   */
-  private static final class Bucket {
-    private double tokens = 1;
-    private long filledNanos;
-
-    Bucket(long nowNanos) {
-      this.filledNanos = nowNanos;
-    }
-
-    synchronized boolean hasTokens(long perSecond, long nowNanos) {
-      tokens = Math.min((double) perSecond, tokens + (nowNanos - filledNanos) / NANOS * perSecond);
-      filledNanos = nowNanos;
-      return tokens >= 1;
-    }
-
-    synchronized void take(int messages) {
-      tokens -= messages;
+  private boolean hasTokens(TokenBucket bucket, long perSecond) {
+    synchronized (bucket) {
+      return bucket.refill(perSecond, time.nanos()) >= 1;
     }
   }
 }

@@ -32,4 +32,11 @@ public interface LinkEndpoint {
   static BrokerException staleSession(String reason) {
     return new BrokerException(STALE_SESSION, reason, "The link opens a new session.");
   }
+
+  /** Restores the thread's interrupt status, and returns the error of the interrupted request. */
+  static BrokerException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new BrokerException(
+        ErrorCode.NOT_SERVING, "the link request was interrupted", "Retry the request.", cause);
+  }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.quotas;
 
+import io.escrowmq.broker.runtime.TokenBucket;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
@@ -9,7 +10,7 @@ import io.escrowmq.spi.protocol.quotas.QuotaUsage;
  * One rate limit. The bucket holds the tokens of one second. A request is never split, so the
  * balance may become negative; later requests wait until that debt is repaid. Not thread-safe.
  */
-final class TokenBucket {
+final class RateLimit {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -17,17 +18,16 @@ final class TokenBucket {
   long delayed;
   long refused;
   private long limit = QuotaLimits.UNLIMITED;
-  private double tokens;
-  private long filledNanos;
+  private final TokenBucket bucket;
   private long total;
   private Sample older;
   private Sample newer;
 
   private record Sample(long total, long nanos) {}
 
-  TokenBucket(QuotaKind kind, long nowNanos) {
+  RateLimit(QuotaKind kind, long nowNanos) {
     this.kind = kind;
-    this.filledNanos = nowNanos;
+    this.bucket = new TokenBucket(0, nowNanos);
     this.older = new Sample(0, nowNanos);
     this.newer = older;
   }
@@ -47,28 +47,23 @@ final class TokenBucket {
   void setLimit(long perSecond) {
     if (perSecond != limit) {
       limit = perSecond;
-      tokens = (double) perSecond;
+      bucket.setBalance(perSecond);
     }
   }
 
   /** Adds the tokens that are due, and returns the milliseconds until the debt is repaid. */
   long debtMs(long nowNanos) {
-    double seconds = (nowNanos - filledNanos) / NANOS_PER_SECOND;
-    filledNanos = nowNanos;
-    if (!isLimited()) {
-      return 0;
-    }
-    tokens = Math.min((double) limit, tokens + seconds * (double) limit);
-    return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * 1000 / (double) limit);
+    double tokens = bucket.refill(limit, nowNanos);
+    return !isLimited() || tokens >= 0 ? 0 : (long) Math.ceil(-tokens * 1000 / (double) limit);
   }
 
   /** Returns the unused tokens at the last call of {@link #debtMs}; negative during a debt. */
   long balance() {
-    return (long) tokens;
+    return (long) bucket.balance();
   }
 
   void take(long amount) {
-    tokens -= (double) amount;
+    bucket.take(amount);
     total += amount;
   }
 
@@ -77,7 +72,7 @@ final class TokenBucket {
    * interpret a decreasing counter as a restart.
    */
   void refund(long amount) {
-    tokens += (double) amount;
+    bucket.take(-amount);
   }
 
   void sample(long nowNanos) {
