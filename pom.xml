@@ -52,7 +52,7 @@
     <module>protocols/protocol-mqtt</module>
     <module>protocols/protocol-coap</module>
     <module>tools/console</module>
-    <module>lib/job-protocol</module>
+    <module>core/job-protocol</module>
     <module>core/server-settings</module>
     <module>tools/command-line</module>
     <module>mq-server</module>
