@@ -44,6 +44,7 @@
     <module>core/archive</module>
     <module>core/mq-broker</module>
     <module>protocols/protocol-grpc</module>
+    <module>core/links</module>
     <module>core/mq-node</module>
     <module>kits/spi-protocol-testkit</module>
     <module>protocols/protocol-http</module>
@@ -369,6 +370,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>protocol-coap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>links</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -76,14 +76,20 @@
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The module tests/simulation uses this fixture. -->
+                <!-- The modules links and simulation use these fixtures. -->
                 <id>fixtures</id>
                 <goals>
                   <goal>test-jar</goal>
                 </goals>
                 <configuration>
                   <includes>
+                    <include>**/BrokerFixture*</include>
+                    <include>**/FakeArchiveStorage*</include>
+                    <include>**/FakeConnection*</include>
                     <include>**/ManualScheduler*</include>
+                    <include>**/Requests*</include>
+                    <include>**/RestorableBroker*</include>
+                    <include>**/SwitchableStorage*</include>
                   </includes>
                 </configuration>
               </execution>

@@ -37,8 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-light</artifactId>
-      <version>${project.version}</version>
+      <artifactId>links</artifactId>
     </dependency>
   </dependencies>
 

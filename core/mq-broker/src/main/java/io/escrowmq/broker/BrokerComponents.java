@@ -7,8 +7,6 @@ import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
-import io.escrowmq.broker.links.LinkComponents;
-import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
 import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.broker.operating.BrokerTransactionAdmin;
@@ -67,7 +65,7 @@ final class BrokerComponents {
   final ReadComponents reading;
   final Operations operations;
   final StreamComponents streams;
-  final LinkEngine links;
+  final LinkFeature links;
   final OutboxService outboxes;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
@@ -84,7 +82,7 @@ final class BrokerComponents {
   private final AtomicReference<@Nullable Registration> registrations =
       new AtomicReference<>(() -> {});
 
-  BrokerComponents(BrokerCore core, RandomBytesSource random) {
+  BrokerComponents(BrokerCore core, RandomBytesSource random, LinkFeature.Factory linkFactory) {
     this.core = core;
     BrokerSettings settings = core.settings();
     TimeSource time = core.runtime().time();
@@ -96,7 +94,7 @@ final class BrokerComponents {
     reading = new ReadComponents(core, sending.redelivery, this::readsAsStream);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
-    links = links(random);
+    links = linkFactory.create(core, sending, reading, deviceSupport, random);
     sagas = sagas();
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
@@ -170,28 +168,6 @@ final class BrokerComponents {
         core.clock(),
         core.audit(),
         core.counters());
-  }
-
-  private LinkEngine links(RandomBytesSource random) {
-    return new LinkComponents(
-            core.settings(),
-            core.storage(),
-            core.runtime().time(),
-            core.admissionControl(),
-            core.topicManager(),
-            core.registry().table(),
-            core.offsets(),
-            reading.checks,
-            reading.filters,
-            sending.admission,
-            sending.messageWriter,
-            deviceSupport,
-            core.authority(),
-            core.quotas().manager(),
-            core.retentionClock(),
-            core.audit(),
-            core.counters())
-        .newEngine(random);
   }
 
   private OutboxService outboxes() {

@@ -48,8 +48,8 @@ import io.escrowmq.tx.requests.TransactionEvent;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The components that the broker's features share. */
-record BrokerCore(
+/** The components that the broker's features share. Only composition roots use this record. */
+public record BrokerCore(
     BrokerSettings settings,
     BrokerRuntime runtime,
     IdGenerator idGenerator,

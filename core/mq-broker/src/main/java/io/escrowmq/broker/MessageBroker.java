@@ -4,7 +4,6 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
-import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.quotas.QuotaManager;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
@@ -80,7 +79,8 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Loads topics and groups, then starts serving requests. Blocks while loading.
+   * Loads topics and groups, then starts serving requests, except those of links. Blocks while
+   * loading.
    *
    * @throws io.escrowmq.spi.storage.StorageException if the store cannot be read
    */
@@ -91,16 +91,20 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   /** Starts a broker with the given scheduler, which is closed together with the broker. */
   public static MessageBroker start(
       BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler scheduler) {
-    return start(settings, storage, time, scheduler, SpanRecorder.NONE);
+    return start(settings, storage, time, scheduler, SpanRecorder.NONE, LinkFeature.Factory.NONE);
   }
 
-  /** Starts a broker that records spans. The caller closes the recorder after the broker. */
+  /**
+   * Starts a broker that records spans and serves links. The caller closes the recorder after the
+   * broker.
+   */
   public static MessageBroker start(
       BrokerSettings settings,
       Storage storage,
       TimeSource time,
       DelayScheduler scheduler,
-      SpanRecorder spans) {
+      SpanRecorder spans,
+      LinkFeature.Factory links) {
     ExecutorService workers =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("broker-", 0).factory());
     AutoCloseable threads =
@@ -109,7 +113,8 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
           shutDownWorkers(workers);
         };
     try {
-      return start(settings, storage, new BrokerRuntime(time, scheduler, workers, spans), threads);
+      return start(
+          settings, storage, new BrokerRuntime(time, scheduler, workers, spans), threads, links);
     } catch (RuntimeException e) {
       scheduler.close();
       workers.shutdownNow();
@@ -135,10 +140,14 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   /** Starts a broker with the caller's threads and timers. For tests. */
   public static MessageBroker start(
-      BrokerSettings settings, Storage storage, BrokerRuntime runtime, AutoCloseable threads) {
+      BrokerSettings settings,
+      Storage storage,
+      BrokerRuntime runtime,
+      AutoCloseable threads,
+      LinkFeature.Factory links) {
 
     MessageBroker broker =
-        assemble(settings, storage, runtime, RandomBytesSource.system(), threads);
+        assemble(settings, storage, runtime, RandomBytesSource.system(), threads, links);
     broker.components.core.coordinator().start();
     return broker;
   }
@@ -147,8 +156,12 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * Starts a broker for deterministic tests. Check-backs are sent only by {@link #runCheckBacks}.
    */
   public static MessageBroker startStepped(
-      BrokerSettings settings, Storage storage, BrokerRuntime runtime, RandomBytesSource random) {
-    return assemble(settings, storage, runtime, random, () -> {});
+      BrokerSettings settings,
+      Storage storage,
+      BrokerRuntime runtime,
+      RandomBytesSource random,
+      LinkFeature.Factory links) {
+    return assemble(settings, storage, runtime, random, () -> {}, links);
   }
 
   /** Sends the due check-backs of a broker from {@link #startStepped}. */
@@ -161,11 +174,12 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
       Storage storage,
       BrokerRuntime runtime,
       RandomBytesSource random,
-      AutoCloseable threads) {
+      AutoCloseable threads,
+      LinkFeature.Factory links) {
     BrokerCore core = BrokerCore.load(settings, new BrokerWrites(storage), runtime, random);
 
     core.rewinds().load(settings.name());
-    BrokerComponents components = new BrokerComponents(core, random);
+    BrokerComponents components = new BrokerComponents(core, random, links);
     components.start();
     IntakeManager intakeManager = components.intakes(new IdGenerator(random));
     return new MessageBroker(components, threads, intakeManager);
@@ -251,7 +265,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * Returns the engine for links, which copy topics between sites. The node uses the engine to run
    * the links that its settings declare.
    */
-  public LinkEngine linkEngine() {
+  public LinkFeature linkFeature() {
     return components.links;
   }
 
@@ -300,7 +314,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   @Override
   public LinkServices links() {
-    return linkEngine().services();
+    return components.links.services();
   }
 
   @Override

@@ -17,10 +17,10 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.function.BiPredicate;
 
 /** Creates and wires the components that serve consumer groups. */
-final class ReadComponents {
+public final class ReadComponents {
 
-  final FilterCompiler filters = new FilterCompiler();
-  final ReadChecks checks;
+  public final FilterCompiler filters = new FilterCompiler();
+  public final ReadChecks checks;
   final DeliveryTracker deliveries;
   final PullService pullService;
   final MembershipService membershipService;

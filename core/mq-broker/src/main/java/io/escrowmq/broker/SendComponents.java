@@ -21,11 +21,11 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import java.util.function.Supplier;
 
 /** Creates and wires the components that admit and store messages. */
-final class SendComponents {
+public final class SendComponents {
 
   final SendRequestEncoder encoder;
-  final MessageAdmission admission;
-  final MessageWriter messageWriter;
+  public final MessageAdmission admission;
+  public final MessageWriter messageWriter;
   final DelayedMessageCanceller canceller;
   final IdempotentMessageWriter keyed;
   final RedeliveryService redelivery;

@@ -24,7 +24,7 @@ import java.util.Map;
  * back to an earlier state and lost writes. This class fences the stream tasks, writes the loss to
  * the audit log, arms the {@link RewindGuard}, and deletes the engine's rewind records after a day.
  */
-final class StoreRewinds {
+public final class StoreRewinds {
 
   /** How long a rewind is reported, and how long consumers' offsets are corrected after it. */
   static final Duration RETENTION = Duration.ofDays(1);

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 /** The broker's own look-ups have the same result after their messages have left the log. */
 final class ArchivedLookupTest {
   @AutoClose
-  private final LinkSiteFixture site =
-      new LinkSiteFixture("centre", BrokerSettings.DEFAULT, "orders");
+  private final RestorableBroker site =
+      new RestorableBroker("centre", BrokerSettings.DEFAULT, "orders");
 
   private final FakeArchiveStorage archive = new FakeArchiveStorage(site.storage);
 

@@ -41,9 +41,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** A broker whose time stands still, over a store that does everything at once. */
-final class BrokerFixture implements AutoCloseable {
+public final class BrokerFixture implements AutoCloseable {
 
-  static final InetSocketAddress ADDRESS =
+  public static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 10_911);
   private static final StorageSettings SETTINGS = StorageSettings.defaults(Path.of("unused"));
 
@@ -107,7 +107,11 @@ final class BrokerFixture implements AutoCloseable {
   private void start() {
     broker =
         MessageBroker.start(
-            settings, storage, new BrokerRuntime(clock, scheduler, Runnable::run, spans), () -> {});
+            settings,
+            storage,
+            new BrokerRuntime(clock, scheduler, Runnable::run, spans),
+            () -> {},
+            LinkFeature.Factory.NONE);
     broker.advertise(ADDRESS);
   }
 
@@ -162,7 +166,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   /** The value of a stage that is complete, or its failure. */
-  static <T> T get(CompletionStage<T> stage) {
+  public static <T> T get(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
@@ -174,7 +178,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   /** The code with which the action is refused. */
-  static ErrorCode codeOf(Runnable action) {
+  public static ErrorCode codeOf(Runnable action) {
     try {
       action.run();
     } catch (BrokerException e) {

@@ -21,11 +21,11 @@ import java.util.Optional;
  * Treats the low offsets of a topic as archived: the index omits them, and an outage makes them
  * unreadable.
  */
-final class FakeArchiveStorage extends ForwardingStorage implements ArchiveTier {
-  final Map<String, Long> archivedBelow = new HashMap<>();
-  boolean outage;
+public final class FakeArchiveStorage extends ForwardingStorage implements ArchiveTier {
+  public final Map<String, Long> archivedBelow = new HashMap<>();
+  public boolean outage;
 
-  FakeArchiveStorage(Storage engine) {
+  public FakeArchiveStorage(Storage engine) {
     super(engine);
   }
 

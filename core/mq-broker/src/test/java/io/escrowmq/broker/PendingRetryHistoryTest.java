@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /** The history of a message finds the retry that is waiting for its delivery time. */
 final class PendingRetryHistoryTest {
   @AutoClose
-  private final LinkSiteFixture site =
-      new LinkSiteFixture("centre", BrokerSettings.DEFAULT, "orders", "deleted");
+  private final RestorableBroker site =
+      new RestorableBroker("centre", BrokerSettings.DEFAULT, "orders", "deleted");
 
   @BeforeEach
   void passOneMessage() {

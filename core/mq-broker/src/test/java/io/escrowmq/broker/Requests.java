@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /** Builds send requests as a remoting client would. */
-final class Requests {
+public final class Requests {
 
-  static final InetSocketAddress PRODUCER_HOST =
+  public static final InetSocketAddress PRODUCER_HOST =
       new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 40_000);
-  static final long BORN_MS = 1_600_000_000_000L;
+  public static final long BORN_MS = 1_600_000_000_000L;
 
   private String group = "producers";
   private String clientId = "";
@@ -37,11 +37,11 @@ final class Requests {
     this.topic = topic;
   }
 
-  static Requests to(String topic) {
+  public static Requests to(String topic) {
     return new Requests(topic);
   }
 
-  Requests group(String value) {
+  public Requests group(String value) {
     group = value;
     return this;
   }
@@ -61,17 +61,17 @@ final class Requests {
     return this;
   }
 
-  Requests queue(int value) {
+  public Requests queue(int value) {
     queue = value;
     return this;
   }
 
-  Requests systemFlag(int value) {
+  public Requests systemFlag(int value) {
     systemFlag = value;
     return this;
   }
 
-  Requests property(String name, String value) {
+  public Requests property(String name, String value) {
     properties.put(name, value);
     return this;
   }
@@ -82,11 +82,11 @@ final class Requests {
     return this;
   }
 
-  Requests key(String uniqueKey) {
+  public Requests key(String uniqueKey) {
     return property(MessageProperties.UNIQUE_KEY, uniqueKey);
   }
 
-  Requests body(String value) {
+  public Requests body(String value) {
     body = value;
     return this;
   }
@@ -97,7 +97,7 @@ final class Requests {
     return this;
   }
 
-  SendRequest build() {
+  public SendRequest build() {
     return new SendRequestBuilder(topic)
         .sender(group, clientId, PRODUCER_HOST, BORN_MS)
         .newTopic(template, queuesOfNewTopic)

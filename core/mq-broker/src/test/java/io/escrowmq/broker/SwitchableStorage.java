@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A store whose writes can be made to fail or to wait, and which may keep arrivals to itself. */
-final class SwitchableStorage extends SparseStorage {
+public final class SwitchableStorage extends SparseStorage {
 
   private final Set<Capability> capabilities;
   private final List<Runnable> waiting = new ArrayList<>();
@@ -35,7 +35,7 @@ final class SwitchableStorage extends SparseStorage {
   private volatile Optional<Durability> lastDurability = Optional.empty();
   private final List<WriteBatch> batches = new CopyOnWriteArrayList<>();
 
-  SwitchableStorage(Storage real, Set<Capability> capabilities) {
+  public SwitchableStorage(Storage real, Set<Capability> capabilities) {
     super(real);
     this.capabilities = capabilities;
   }
@@ -78,7 +78,7 @@ final class SwitchableStorage extends SparseStorage {
   }
 
   /** This happens while something is written. */
-  void meanwhile(Runnable event) {
+  public void meanwhile(Runnable event) {
     meanwhile = event;
   }
 
@@ -88,14 +88,14 @@ final class SwitchableStorage extends SparseStorage {
   }
 
   /** What was written since this was asked last. */
-  List<WriteBatch> takeBatches() {
+  public List<WriteBatch> takeBatches() {
     List<WriteBatch> taken = List.copyOf(batches);
     batches.clear();
     return taken;
   }
 
   /** Writes take effect only at {@link #goOn}. */
-  void hold() {
+  public void hold() {
     slow = true;
   }
 

@@ -5,8 +5,9 @@ import io.escrowmq.archive.ArchivedStorage;
 import io.escrowmq.archive.LocalBlocks;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.node.links.LinkRunner;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.LinkComponents;
+import io.escrowmq.links.connector.LinkRunner;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
@@ -31,7 +32,8 @@ public interface BackgroundWork {
         storage,
         environment.storage().time(),
         environment.timers().get(),
-        environment.spans());
+        environment.spans(),
+        LinkComponents::newEngine);
   }
 
   default void startArchive(

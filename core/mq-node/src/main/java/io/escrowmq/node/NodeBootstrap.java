@@ -4,7 +4,7 @@ import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.encryption.EncryptionKeyException;
 import io.escrowmq.broker.encryption.KeyRingSource;
-import io.escrowmq.node.links.LinkRunner;
+import io.escrowmq.links.connector.LinkRunner;
 import io.escrowmq.node.names.NamedBroker;
 import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.BrokerException;

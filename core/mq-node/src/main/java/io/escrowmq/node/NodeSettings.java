@@ -2,7 +2,7 @@ package io.escrowmq.node;
 
 import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.storage.StorageSettings;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.node.backup.BackupException;
@@ -12,7 +13,6 @@ import io.escrowmq.node.backup.BackupRestore;
 import io.escrowmq.node.backup.BackupRestore.Restored;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.node.backup.BackupState.Phase;
-import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.MessageProperties;

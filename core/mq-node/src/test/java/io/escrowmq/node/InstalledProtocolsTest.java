@@ -2,7 +2,7 @@ package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;

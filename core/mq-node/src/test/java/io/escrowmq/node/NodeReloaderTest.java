@@ -3,7 +3,7 @@ package io.escrowmq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.storage.QueueId;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

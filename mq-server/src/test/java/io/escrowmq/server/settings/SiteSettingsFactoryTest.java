@@ -2,8 +2,8 @@ package io.escrowmq.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.links.session.TopicMapping;
-import io.escrowmq.node.links.LinkSettings;
+import io.escrowmq.links.connector.LinkSettings;
+import io.escrowmq.links.session.TopicMapping;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The broker's services are classes that take their dependencies one by one (ADR 24). */
 final class BrokerDependenciesTest {
 
-  private static final Set<String> MODULES = Set.of("broker", "tx");
+  private static final Set<String> MODULES = Set.of("broker", "links", "tx");
 
   private static final List<String> ALLOWED_RECORDS =
       List.of(
@@ -52,7 +52,7 @@ final class BrokerDependenciesTest {
   void onlyCompositionRootsUseBrokerCore() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*(Components|\\.BrokerCore|\\.MessageBroker)(\\$.*)?")
+        .haveNameNotMatching(".*(Components|\\.BrokerCore|\\.MessageBroker|LinkFeature)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveSimpleName("BrokerCore")
@@ -63,7 +63,7 @@ final class BrokerDependenciesTest {
   void linksStreamsAndDevicesDoNotDependOnPop() {
     noClasses()
         .that()
-        .resideInAnyPackage("..links..", "..broker.streams..", "..broker.devices..")
+        .resideInAnyPackage("io.escrowmq.links..", "..broker.streams..", "..broker.devices..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..broker.pop..")

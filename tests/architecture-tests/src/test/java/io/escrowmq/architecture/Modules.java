@@ -84,7 +84,11 @@ final class Modules {
                   "spi.storage",
                   "stream.coordinator",
                   "tx")),
-          Map.entry("node", Set.of("archive", "broker", "spi.protocol", "spi.storage", "tx")),
+          Map.entry(
+              "links",
+              Set.of("broker", "codec", "saga.coordinator", "spi.protocol", "spi.storage", "tx")),
+          Map.entry(
+              "node", Set.of("links", "archive", "broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("tables", Set.of()),
           Map.entry("inbox", Set.of("tables")),
@@ -104,6 +108,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
+                  "links",
                   "job.protocol",
                   "archive",
                   "certificates",
@@ -135,7 +140,14 @@ final class Modules {
           // The node without a protocol.
           Map.entry(
               "migration",
-              Set.of("codec", "commandline", "node", "broker", "spi.protocol", "spi.storage")),
+              Set.of(
+                  "links",
+                  "codec",
+                  "commandline",
+                  "node",
+                  "broker",
+                  "spi.protocol",
+                  "spi.storage")),
           // Of tx only the name of the table by which a server's store is known.
           Map.entry(
               "storage.check",
@@ -153,6 +165,7 @@ final class Modules {
           Map.entry(
               "server",
               Set.of(
+                  "links",
                   "json.reader",
                   "job.protocol",
                   "archive",

@@ -14,8 +14,9 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
-import io.escrowmq.node.links.LinkRunner;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.LinkComponents;
+import io.escrowmq.links.connector.LinkRunner;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.QueueId;
@@ -123,7 +124,8 @@ final class LinkFleetIT {
             InMemoryStorage.openInline(
                 StorageSettings.defaults(directory), StorageContext.system()),
             new BrokerRuntime(TimeSource.system(), timers, Thread::startVirtualThread),
-            () -> {});
+            () -> {},
+            LinkComponents::newEngine);
     sites.add(broker);
     Stream.of(SALES, "prices").forEach(it -> broker.topics().createOrUpdate(TopicConfig.of(it, 1)));
     SiteSettings site = LinkedNodes.site(name, centre, SALES, "prices", 0);

@@ -16,7 +16,7 @@ import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.server.process.SimulatedLine;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.links.LinkAdmin;

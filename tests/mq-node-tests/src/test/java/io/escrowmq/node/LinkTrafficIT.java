@@ -10,7 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.server.process.SimulatedLine;
 import java.nio.file.Path;
 import java.time.Duration;

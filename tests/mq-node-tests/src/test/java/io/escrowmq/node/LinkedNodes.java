@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.archive.ArchiveOptions;
-import io.escrowmq.broker.links.session.TopicMapping;
-import io.escrowmq.node.links.LinkSettings;
-import io.escrowmq.node.links.RemoteServers;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.LinkSettings;
+import io.escrowmq.links.connector.RemoteServers;
+import io.escrowmq.links.connector.SiteSettings;
+import io.escrowmq.links.session.TopicMapping;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;

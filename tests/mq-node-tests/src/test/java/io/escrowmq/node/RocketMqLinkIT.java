@@ -8,14 +8,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.MessageBroker;
-import io.escrowmq.broker.links.MigratedQueue;
+import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.node.links.LinkRunner;
-import io.escrowmq.node.links.LinkSettings;
-import io.escrowmq.node.links.RemoteServers;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.LinkComponents;
+import io.escrowmq.links.MigratedQueue;
+import io.escrowmq.links.connector.LinkRunner;
+import io.escrowmq.links.connector.LinkSettings;
+import io.escrowmq.links.connector.RemoteServers;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -57,8 +60,7 @@ final class RocketMqLinkIT {
                   InitialStateRows.group(group, 0)))
           .toCompletableFuture()
           .join();
-      try (MessageBroker broker =
-          MessageBroker.start(BrokerSettings.DEFAULT, store, TimeSource.system())) {
+      try (MessageBroker broker = startBroker(store)) {
         SiteSettings site =
             new SiteSettings(
                 "new",
@@ -95,5 +97,15 @@ final class RocketMqLinkIT {
         assertThat(broker.links().admin().find("old").orElseThrow().problems()).isEmpty();
       }
     }
+  }
+
+  private static MessageBroker startBroker(Storage store) {
+    return MessageBroker.start(
+        BrokerSettings.DEFAULT,
+        store,
+        TimeSource.system(),
+        new ThreadScheduler(),
+        SpanRecorder.NONE,
+        LinkComponents::newEngine);
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.migration;
 
 import io.escrowmq.broker.InitialStateRows;
-import io.escrowmq.broker.links.MigratedQueue;
 import io.escrowmq.commandline.StoreOption;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.links.MigratedQueue;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopy.StoreLocation;

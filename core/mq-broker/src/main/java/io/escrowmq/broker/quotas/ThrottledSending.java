@@ -1,6 +1,5 @@
 package io.escrowmq.broker.quotas;
 
-import io.escrowmq.broker.links.protocol.OpenRequest;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.JointServices;

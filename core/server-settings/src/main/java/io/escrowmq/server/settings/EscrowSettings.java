@@ -1,8 +1,8 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
-import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.settings.RetainedLimits;
+import io.escrowmq.links.LinkEngine;
 import io.escrowmq.node.EscrowNode;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.escrowmq.server.settings;
 
-import io.escrowmq.node.links.LinkSettings;
+import io.escrowmq.links.connector.LinkSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

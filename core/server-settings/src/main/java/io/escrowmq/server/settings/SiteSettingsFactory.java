@@ -1,10 +1,10 @@
 package io.escrowmq.server.settings;
 
-import io.escrowmq.broker.links.session.TopicMapping;
+import io.escrowmq.links.connector.LinkSettings;
+import io.escrowmq.links.connector.RemoteServers;
+import io.escrowmq.links.connector.SiteSettings;
+import io.escrowmq.links.session.TopicMapping;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.node.links.LinkSettings;
-import io.escrowmq.node.links.RemoteServers;
-import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import java.io.IOException;
 import java.io.InputStream;

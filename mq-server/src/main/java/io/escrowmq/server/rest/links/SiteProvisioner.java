@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.links;
 
-import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.links.protocol.LinkLimits;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.DevicePaths;

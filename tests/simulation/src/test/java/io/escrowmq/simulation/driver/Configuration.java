@@ -1,9 +1,9 @@
 package io.escrowmq.simulation.driver;
 
-import io.escrowmq.broker.links.session.TopicMapping;
-import io.escrowmq.node.links.LinkSettings;
-import io.escrowmq.node.links.RemoteServers;
-import io.escrowmq.node.links.SiteSettings;
+import io.escrowmq.links.connector.LinkSettings;
+import io.escrowmq.links.connector.RemoteServers;
+import io.escrowmq.links.connector.SiteSettings;
+import io.escrowmq.links.session.TopicMapping;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.TopicSettings;
 import io.escrowmq.simulation.nodes.Engine;

@@ -1,13 +1,13 @@
 package io.escrowmq.simulation.driver;
 
-import io.escrowmq.broker.links.ConnectorState;
-import io.escrowmq.broker.links.LinkEngine;
-import io.escrowmq.broker.links.protocol.LinkBatch;
-import io.escrowmq.broker.links.protocol.LinkEndpoint;
-import io.escrowmq.broker.links.protocol.LinkLimits;
-import io.escrowmq.broker.links.protocol.RemoteEndpoint;
-import io.escrowmq.broker.links.session.LinkRoute;
-import io.escrowmq.broker.links.session.LinkSession;
+import io.escrowmq.links.ConnectorState;
+import io.escrowmq.links.LinkEngine;
+import io.escrowmq.links.protocol.LinkBatch;
+import io.escrowmq.links.protocol.LinkEndpoint;
+import io.escrowmq.links.protocol.LinkLimits;
+import io.escrowmq.links.protocol.RemoteEndpoint;
+import io.escrowmq.links.session.LinkRoute;
+import io.escrowmq.links.session.LinkSession;
 import io.escrowmq.simulation.model.BrokerModel;
 import io.escrowmq.simulation.model.Draft;
 import io.escrowmq.simulation.model.Invariant;
@@ -229,7 +229,7 @@ public final class SimulatedLink {
 
   private static LinkEndpoint endpoint(SimulatedBroker broker) {
     return isEdge(broker)
-        ? broker.node().broker().linkEngine().connect(Configuration.CENTRE, CONNECTED)
+        ? LinkEngine.of(broker.node().broker()).connect(Configuration.CENTRE, CONNECTED)
         : remoteEndpoint(broker);
   }
 
@@ -242,7 +242,7 @@ public final class SimulatedLink {
   }
 
   private void exchangeReports(SimulatedBroker centre) {
-    LinkEngine edge = deployment.broker(Configuration.EDGE).node().broker().linkEngine();
+    LinkEngine edge = LinkEngine.of(deployment.broker(Configuration.EDGE).node().broker());
     edge.onReportResponse(remoteEndpoint(centre).report(edge.reportFor(Configuration.CENTRE)));
   }
 

@@ -6,9 +6,10 @@ import io.escrowmq.archive.LocalBlocks;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.links.LinkComponents;
+import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.node.BackgroundWork;
 import io.escrowmq.node.NodeEnvironment;
-import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
@@ -44,7 +45,8 @@ final class SteppedWork implements BackgroundWork {
       BrokerSettings settings, Storage storage, NodeEnvironment environment) {
     BrokerRuntime runtime =
         new BrokerRuntime(environment.storage().time(), environment.timers().get(), Runnable::run);
-    return MessageBroker.startStepped(settings, storage, runtime, random());
+    return MessageBroker.startStepped(
+        settings, storage, runtime, random(), LinkComponents::newEngine);
   }
 
   @Override

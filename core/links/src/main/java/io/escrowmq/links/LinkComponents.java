@@ -1,0 +1,136 @@
+package io.escrowmq.links;
+
+import io.escrowmq.broker.BrokerCore;
+import io.escrowmq.broker.LinkFeature;
+import io.escrowmq.broker.ReadComponents;
+import io.escrowmq.broker.SendComponents;
+import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.tx.RandomBytesSource;
+import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
+
+/** Creates and wires the components that serve the links of one broker. */
+public final class LinkComponents {
+
+  private final BrokerCore core;
+  private final SendComponents sending;
+  private final ReadComponents reading;
+  private final DeviceSupport devices;
+  private final LinkTables tables;
+  private final LinkTopicChecks topicChecks;
+  private final TargetQueueRules queueRules;
+
+  private LinkComponents(
+      BrokerCore core, SendComponents sending, ReadComponents reading, DeviceSupport devices) {
+    this.core = core;
+    this.sending = sending;
+    this.reading = reading;
+    this.devices = devices;
+    this.tables = new LinkTables(core.storage(), core.audit());
+    this.topicChecks = new LinkTopicChecks(core.topicManager(), reading.checks, reading.filters);
+    this.queueRules = new TargetQueueRules(core.storage().log(), core.topicManager());
+  }
+
+  /** The {@link LinkFeature.Factory} of a broker with links. */
+  public static LinkEngine newEngine(
+      BrokerCore core,
+      SendComponents sending,
+      ReadComponents reading,
+      DeviceSupport devices,
+      RandomBytesSource random) {
+    return new LinkComponents(core, sending, reading, devices).engine(random);
+  }
+
+  private LinkEngine engine(RandomBytesSource random) {
+    LongSupplier randomIds = () -> ByteBuffer.wrap(random.bytes(Long.BYTES)).getLong();
+    LinkSource source =
+        new LinkSource(
+            core.storage(),
+            core.runtime().time(),
+            core.admissionControl(),
+            core.topicManager(),
+            core.quotas().manager(),
+            topicChecks,
+            this::newAssembler,
+            new IncarnationLog(core.storage(), tables, randomIds.getAsLong()),
+            new OutboundTopics(
+                core.settings(),
+                core.storage(),
+                core.topicManager(),
+                core.registry().table(),
+                core.offsets(),
+                core.retentionClock(),
+                tables),
+            WaitingRead.newWaiters(),
+            new BatchMemoryLimiter(core.settings().limits().maxInFlightBytes()),
+            new ReplayRequests());
+    return new LinkEngine(
+        core.settings(),
+        core.storage(),
+        core.runtime().time(),
+        core.topicManager(),
+        core.authority(),
+        queueRules,
+        tables,
+        topicChecks,
+        randomIds,
+        source,
+        new SiteRegistry(core.storage(), core.runtime().time(), tables, this::newReceiver),
+        this::newMigrationReceiver);
+  }
+
+  private BatchAssembler newAssembler(LinkPeer peer, int maxBytes) {
+    return new BatchAssembler(
+        core.settings(),
+        core.storage(),
+        core.runtime().time(),
+        core.topicManager(),
+        reading.checks,
+        core.quotas().manager(),
+        core.retentionClock(),
+        tables,
+        peer,
+        maxBytes);
+  }
+
+  private LinkReceiver newReceiver(String site, String broker) {
+    return new LinkReceiver(
+        core.storage(),
+        core.runtime().time(),
+        core.topicManager(),
+        sending.messageWriter,
+        queueRules,
+        tables,
+        topicChecks,
+        this::newWrite,
+        site,
+        broker);
+  }
+
+  private InboundWrite newWrite(LinkPeer peer) {
+    return new InboundWrite(
+        core.storage(),
+        core.runtime().time(),
+        core.admissionControl(),
+        core.topicManager(),
+        sending.admission,
+        devices,
+        core.quotas().manager(),
+        queueRules,
+        topicChecks,
+        core.counters(),
+        peer);
+  }
+
+  private MigrationReceiver newMigrationReceiver() {
+    return new MigrationReceiver(
+        core.storage(),
+        core.admissionControl(),
+        core.topicManager(),
+        core.registry().table(),
+        core.offsets(),
+        sending.messageWriter,
+        tables,
+        core.counters());
+  }
+}

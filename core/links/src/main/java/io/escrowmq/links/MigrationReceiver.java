@@ -1,0 +1,143 @@
+package io.escrowmq.links;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Stores the messages and consumer offsets that a link reads from a RocketMQ cluster. As in the
+ * migration itself, messages are stored unchanged. Thread-safe; blocks.
+ */
+public final class MigrationReceiver {
+
+  private static final String MOVED_GROUPS_TABLE = "link-moved-groups";
+
+  private final Storage storage;
+  private final BrokerAdmissionControl admissionControl;
+  private final TopicManager topics;
+  private final GroupTable groups;
+  private final OffsetTable offsets;
+  private final MessageWriter messageWriter;
+  private final LinkTables tables;
+  private final BrokerCounters counters;
+  private final Set<String> movedGroups = ConcurrentHashMap.newKeySet();
+
+  MigrationReceiver(
+      Storage storage,
+      BrokerAdmissionControl admissionControl,
+      TopicManager topics,
+      GroupTable groups,
+      OffsetTable offsets,
+      MessageWriter messageWriter,
+      LinkTables tables,
+      BrokerCounters counters) {
+    this.storage = storage;
+    this.admissionControl = admissionControl;
+    this.topics = topics;
+    this.groups = groups;
+    this.offsets = offsets;
+    this.messageWriter = messageWriter;
+    this.tables = tables;
+    this.counters = counters;
+    tables.rows(MOVED_GROUPS_TABLE, "").forEach(it -> movedGroups.add(it.key().asUtf8()));
+  }
+
+  /** Returns the stored positions of all queues. */
+  public List<MigratedQueue> queues() {
+    return tables.rows(MigratedQueue.TABLE, "").stream().map(MigratedQueue::of).toList();
+  }
+
+  /** Returns the stored position of a queue. */
+  public MigratedQueue reload(MigratedQueue queue) {
+    return positionIn(rowOf(queue));
+  }
+
+  private TableRow rowOf(MigratedQueue queue) {
+    return tables.row(MigratedQueue.TABLE, queue.key()).orElseThrow();
+  }
+
+  private MigratedQueue positionIn(TableRow row) {
+    MigratedQueue stored = MigratedQueue.of(row);
+    return stored.withTargetEnd(storage.log().bounds(stored.target()).max());
+  }
+
+  /**
+   * Appends messages and stores the position in one write. Does nothing if the stored position
+   * differs from {@code from}.
+   *
+   * @param messages the source's messages from {@code from.next()} to {@code next}
+   * @param storeHost the address of this broker
+   */
+  public void store(
+      MigratedQueue from, List<Message> messages, long next, InetSocketAddress storeHost) {
+    admissionControl.checkOpen();
+    QueueId target = from.target();
+    if (target.queue() >= topics.queueCount(target.topic())) {
+      throw new BrokerException(
+          ErrorCode.TOPIC_NOT_FOUND,
+          "the queue " + target + " no longer exists on this server",
+          "Restore the topic with its original number of queues.");
+    }
+    TableRow row = rowOf(from);
+    MigratedQueue stored = positionIn(row);
+    if (stored.next() != from.next()) {
+      return;
+    }
+    WriteBatch.Builder batch =
+        WriteBatch.builder()
+            .add(new Mutation.Require(MigratedQueue.TABLE, row.key(), row.version()))
+            .add(
+                new MigratedQueue(
+                        target,
+                        from.sourceBroker(),
+                        from.sourceQueue(),
+                        next,
+                        Math.max(from.alignedUntil(), stored.alignedUntil()),
+                        stored.missed() + next - from.next() - messages.size())
+                    .put());
+    messages.forEach(
+        it -> batch.add(new Mutation.Append(target, it.withPlace(target.queue(), storeHost))));
+    if (messageWriter.writeAndWait(batch.build()).applied()) {
+      counters.sent(
+          target.topic(), messages.size(), messages.stream().mapToLong(Message::size).sum());
+    }
+  }
+
+  /**
+   * Whether a migrated group still gets its offsets from RocketMQ. The group stops following
+   * RocketMQ permanently once it has a member on this broker.
+   */
+  public boolean followsGroup(String group, boolean hasMembers) {
+    if (hasMembers && !movedGroups.contains(group)) {
+      tables.write(List.of(LinkTables.put(MOVED_GROUPS_TABLE, group, _ -> {})));
+      movedGroups.add(group);
+    }
+    return !movedGroups.contains(group) && groups.contains(group);
+  }
+
+  /**
+   * Advances a group's offset on this broker to the group's offset in RocketMQ, but not beyond
+   * {@code alignedUntil}, after which the offsets of the two queues may differ.
+   */
+  public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
+    long offset = Math.min(sourceOffset, queue.alignedUntil());
+    if (offset > offsets.find(group, queue.target()).orElse(-1)) {
+      offsets.commitAsync(group, queue.target(), offset);
+    }
+  }
+}

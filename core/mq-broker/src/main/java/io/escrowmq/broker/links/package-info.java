@@ -1,9 +1,0 @@
-/**
- * A broker as the source and the receiver of links. The receiver stores messages and their
- * positions in one write, so a repeated batch has no effect. Start with {@link
- * io.escrowmq.broker.links.LinkEngine}.
- */
-@NullMarked
-package io.escrowmq.broker.links;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The requests, rows and resume rules of links, as {@code docs/formats/links.md} specifies them; no
- * threads, no store. Start with {@link io.escrowmq.broker.links.protocol.LinkEndpoint} and {@link
- * io.escrowmq.broker.links.protocol.ResumeRules}.
- */
-@NullMarked
-package io.escrowmq.broker.links.protocol;
-
-import org.jspecify.annotations.NullMarked;
