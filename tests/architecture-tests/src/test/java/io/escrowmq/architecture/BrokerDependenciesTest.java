@@ -34,6 +34,7 @@ final class BrokerDependenciesTest {
           "BrokerOperations",
           "LinkRetentionGuard",
           "ProtocolDeviceServices",
+          "RemoteEndpoint",
           "ThrottledBroker",
           "ThrottledConsuming",
           "ThrottledOutboxes",

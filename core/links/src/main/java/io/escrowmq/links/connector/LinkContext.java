@@ -14,15 +14,67 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The settings and services that all threads of one link to another site share. */
-record LinkContext(
-    String ownSite,
-    LinkSettings settings,
-    LinkEngine engine,
-    TimeSource time,
-    LinkThreads threads,
-    RateLimiter outboundRate,
-    RateLimiter inboundRate,
-    Lock sessionLock) {
+final class LinkContext {
+
+  private final String ownSite;
+  private final LinkSettings settings;
+  private final LinkEngine engine;
+  private final TimeSource time;
+  private final LinkThreads threads;
+  private final RateLimiter outboundRate;
+  private final RateLimiter inboundRate;
+  private final Lock sessionLock;
+
+  LinkContext(
+      String ownSite,
+      LinkSettings settings,
+      LinkEngine engine,
+      TimeSource time,
+      LinkThreads threads,
+      RateLimiter outboundRate,
+      RateLimiter inboundRate,
+      Lock sessionLock) {
+    this.ownSite = ownSite;
+    this.settings = settings;
+    this.engine = engine;
+    this.time = time;
+    this.threads = threads;
+    this.outboundRate = outboundRate;
+    this.inboundRate = inboundRate;
+    this.sessionLock = sessionLock;
+  }
+
+  String ownSite() {
+    return ownSite;
+  }
+
+  LinkSettings settings() {
+    return settings;
+  }
+
+  LinkEngine engine() {
+    return engine;
+  }
+
+  TimeSource time() {
+    return time;
+  }
+
+  LinkThreads threads() {
+    return threads;
+  }
+
+  RateLimiter outboundRate() {
+    return outboundRate;
+  }
+
+  RateLimiter inboundRate() {
+    return inboundRate;
+  }
+
+  Lock sessionLock() {
+    return sessionLock;
+  }
 
   static LinkContext of(String ownSite, LinkSettings settings, LinkEngine engine, TimeSource time) {
     return new LinkContext(

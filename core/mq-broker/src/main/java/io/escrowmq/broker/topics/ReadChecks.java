@@ -9,7 +9,10 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import java.util.function.BiPredicate;
 
-/** The checks that apply to every request for messages. Thread-safe. */
+/**
+ * The checks that apply to every request for messages, and the accounting of deliveries against a
+ * group's rate limit. Thread-safe.
+ */
 public final class ReadChecks {
 
   private final GroupTable groups;
