@@ -195,8 +195,7 @@ final class ApplicationRegistry {
       }
     }
     if (!started.isEmpty()) {
-      // This call rejects an application with more input inputQueues than allowed, whose task rows
-      // might
+      // This call rejects an application with more input queues than allowed, whose task rows might
       // not fit into one batch.
       List<TaskName> _ = row.tasks(settings.name(), topic -> inputQueues.of(topic).size());
     }
