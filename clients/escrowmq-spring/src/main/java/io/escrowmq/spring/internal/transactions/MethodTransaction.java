@@ -154,7 +154,7 @@ public record MethodTransaction(
   }
 
   /**
-   * Carries an exception of the application through {@code BusinessDatabase.inTransaction}, whose
+   * Carries an exception of the application through {@code DatabaseAccess.inTransaction}, whose
    * only checked exception is {@code SQLException}.
    */
   private static final class Failure extends RuntimeException {
