@@ -389,7 +389,7 @@ final class BrokerFeaturesIT {
             "putMessageEntireTimeMax",
             "putMessageTimesTotal",
             "remainTransientStoreBufferNumbs");
-    boolean database = System.getProperty("escrowmq.test.settings", "").contains("jdbc");
+    boolean database = System.getProperty("escrowmq.test.settings", "").matches(".*(jdbc|ignite).*");
     assertThat(runtime.get("commitLogDiskRatio") + " " + runtime.get("commitLogDirCapacity"))
         .matches(
             database

@@ -105,6 +105,10 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
       }
     }
     settings.addAll(more);
+    if (!settings.contains("--escrowmq.storage.type=ignite")) {
+      // A server without the plug-in refuses its settings.
+      settings.removeIf(setting -> setting.startsWith("--escrowmq.storage.ignite."));
+    }
     return settings;
   }
 

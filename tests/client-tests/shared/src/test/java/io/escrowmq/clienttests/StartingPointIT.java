@@ -34,6 +34,7 @@ final class StartingPointIT {
     "--escrowmq.storage.commitlog.segment-bytes=64KB",
     "--escrowmq.storage.commitlog.retention-interval-ms=200",
     "--escrowmq.storage.rocksdb.retention-interval-ms=200",
+    "--escrowmq.storage.ignite.retention-interval-ms=200",
     "--escrowmq.storage.jdbc.bucket-bytes=64KB",
     "--escrowmq.storage.jdbc.retention-interval-ms=200"
   };
