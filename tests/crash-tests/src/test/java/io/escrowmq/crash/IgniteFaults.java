@@ -27,7 +27,7 @@ final class IgniteFaults implements ClusterCampaign.Faults {
 
   @Override
   public long sendPauseMs() {
-    return 100;
+    return 200;
   }
 
   @Override

@@ -389,7 +389,8 @@ final class BrokerFeaturesIT {
             "putMessageEntireTimeMax",
             "putMessageTimesTotal",
             "remainTransientStoreBufferNumbs");
-    boolean database = System.getProperty("escrowmq.test.settings", "").matches(".*(jdbc|ignite).*");
+    boolean database =
+        System.getProperty("escrowmq.test.settings", "").matches(".*(jdbc|ignite).*");
     assertThat(runtime.get("commitLogDiskRatio") + " " + runtime.get("commitLogDirCapacity"))
         .matches(
             database
