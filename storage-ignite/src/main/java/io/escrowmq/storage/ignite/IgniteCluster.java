@@ -81,8 +81,11 @@ final class IgniteCluster implements AutoCloseable {
       LOG.info("creating the zone and the tables of {} in Ignite", options.schema());
       connection.executeScript(IgniteSchema.script(options));
     }
-    IgniteSchema.checkZone(connection, options);
-    return found;
+    // The script may have used up the caller's timeout.
+    return IgniteFailures.retry(IgniteConnection.START_TIMEOUT, () -> {
+      IgniteSchema.checkZone(connection, options);
+      return found;
+    });
   }
 
   private void check() {
