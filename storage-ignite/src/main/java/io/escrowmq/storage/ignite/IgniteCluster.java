@@ -82,10 +82,12 @@ final class IgniteCluster implements AutoCloseable {
       connection.executeScript(IgniteSchema.script(options));
     }
     // The script may have used up the caller's timeout.
-    return IgniteFailures.retry(IgniteConnection.START_TIMEOUT, () -> {
-      IgniteSchema.checkZone(connection, options);
-      return found;
-    });
+    return IgniteFailures.retry(
+        IgniteConnection.START_TIMEOUT,
+        () -> {
+          IgniteSchema.checkZone(connection, options);
+          return found;
+        });
   }
 
   private void check() {
