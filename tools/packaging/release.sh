@@ -7,15 +7,13 @@ check_release() {
   number='(0|[1-9][0-9]*)'
   [ "$(printf '%s\n' "$1" | grep -Ecvx "$number\\.$number\\.$number")" = 0 ] ||
     die "release: '$1' is not a version; write three numbers, such as 1.2.0"
-  [ ! -e "$ROOT/$COMPATIBILITY/src/test/resources/api/$1" ] ||
-    die "release: the baselines of $1 are already recorded; choose a higher version"
   [ "$(printf '%s\n' "$1" "$VERSION" | sort -t . -k 1,1n -k 2,2n -k 3,3n | tail -1)" = "$1" ] ||
-    die "release: $1 is lower than $VERSION, the version of this tree; choose a higher version"
+    die "release: $1 is lower than $VERSION, the version of this tree; choose a higher version, or check out that release"
   changes=$(git -C "$ROOT" status --porcelain) || die "release: $ROOT is not a Git working tree; run the command in a clone"
   [ -z "$changes" ] || die "release: the tree has uncommitted changes; commit or remove them:
 $changes"
   grep -q "^## $1 (" "$ROOT/CHANGELOG.md" || die "release: CHANGELOG.md has no heading '## $1 (DATE)'; add the section and commit it"
-  { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
+  $recorded || { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
     die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime postgresql mariadb-server"
 }
 
@@ -24,14 +22,18 @@ set_version() {
   old=$(echo "$VERSION" | sed 's/\./\\./g')
   git grep -lF "$VERSION" -- '*pom.xml' README.md 'docs/*.md' ':!docs/operating/upgrading.md' | xargs sed -E -i \
     -e "/<groupId>io\\.escrowmq</,/<version>|<\\/dependency>/s/<version>$old</<version>$release</" \
-    -e "s/(escrowmq[-_:]|escrowmq\\.version>|version=|\"version\":\")$old/\\1$release/g"
+    -e "s/(escrowmq[-_:]|escrowmq-[a-z0-9-]+:|escrowmq\\.version>|version=|\"version\":\")$old/\\1$release/g"
 }
 
-# Builds everything, deploys the libraries into a folder, and records all baselines except the stores.
+# Builds everything, deploys the libraries into a folder, and records missing baselines except the stores.
 build_release() {
-  others=migration,storage-check,job-worker,storage-ignite,packaging,architecture-tests,compatibility-tests
-  rm -rf target/libraries "$COMPATIBILITY/src/test/resources/api/$release"
-  maven mq-release.log show_build -T 1C -Dquick -Papplications,javadoc,baselines -Dmaven.install.skip=true \
+  others=migration,storage-check,job-worker,storage-ignite,packaging profiles=applications,javadoc
+  rm -rf target/libraries
+  if ! $recorded; then
+    others=$others,architecture-tests,compatibility-tests profiles=$profiles,baselines
+    rm -rf "$api"
+  fi
+  maven mq-release.log show_build -T 1C -Dquick "-P$profiles" -Dmaven.install.skip=true \
     "-DaltDeploymentRepository=release::file:$ROOT/target/libraries" \
     -pl "$(projects "$LIBRARIES,$PLUGIN_LIBRARIES,$others")" -am deploy || { show_errors >&2; echo "the whole log is $log" >&2; return 1; }
   [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
@@ -40,7 +42,9 @@ build_release() {
 }
 
 write_packages() {
-  "$JAVA_HOME/bin/java" -Xmx512m -XX:+UseSerialGC -jar tools/packaging/target/packaging.jar --tree "$ROOT" --libraries target/libraries "$@" >/dev/null
+  # shellcheck disable=SC2086
+  "$JAVA_HOME/bin/java" $JAVA_FLAGS -Xmx512m -XX:+UseSerialGC -jar tools/packaging/target/packaging.jar \
+    --tree "$ROOT" --libraries target/libraries "$@" >/dev/null
 }
 
 # The clock is set back, so that the stored delays and leases have expired on every machine that opens the stores.
@@ -72,20 +76,25 @@ release() {
     *) die "release: the arguments are VERSION [--base TAR]; try $MQ_COMMAND release --help" ;;
   esac
   release=$1; shift
+  api=$COMPATIBILITY/src/test/resources/api/$release
+  if [ -e "$ROOT/$api" ]; then recorded=true; else recorded=false; fi
   check_release "$release"
+  ! $recorded || echo "the baselines of $release are already recorded; only its files are built, from the current commit" >&2
   find_java javac
   tree=$ROOT
   ROOT=$tree/target/release/$release-$(git -C "$tree" rev-parse --short HEAD)
   [ -d "$ROOT/target" ] || { rm -rf "$tree/target/release" && git -c advice.detachedHead=false clone -q "$tree" "$ROOT"; } ||
     die "release: cannot clone the tree into $ROOT"
   mkdir -p "$ROOT/target" && cd "$ROOT" || exit 1
-  step "setting the version" set_version
-  step "building and recording the interfaces" build_release
+  $recorded || step "setting the version" set_version
+  step "building" build_release
   step "writing the packages" write_packages "$@"
-  step "recording the stores" write_stores
-  rm -rf "$tree/target/dist" && cp -R target/dist "$tree/target/dist" && git add -A &&
-    git diff-index --cached --binary HEAD | git -C "$tree" apply --whitespace=nowarn || die "release: cannot copy the results from $ROOT"
+  $recorded || step "recording the stores" write_stores
+  rm -rf "$tree/target/dist" && cp -R target/dist "$tree/target/dist" || die "release: cannot copy the packages from $ROOT"
+  $recorded || { git add -A && git diff-index --cached --binary HEAD | git -C "$tree" apply --whitespace=nowarn; } ||
+    die "release: cannot copy the version and the baselines from $ROOT"
   cd "$tree" && rm -rf target/release
   ls -1 "$tree"/target/dist/*
-  echo "EscrowMQ $release is built, and nothing is published. Commit the changed files: they contain its version and its baselines."
+  echo "EscrowMQ $release is built, and nothing is published."
+  $recorded || echo "Commit the changed files: they contain its version and its baselines."
 }

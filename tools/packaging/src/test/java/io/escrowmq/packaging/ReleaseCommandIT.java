@@ -54,9 +54,24 @@ final class ReleaseCommandIT {
     for (String bad : List.of("", "2.0", "v2.0.0", "2.0.0-SNAPSHOT", "02.0.0", "2.0.0\nx")) {
       assertThat(refusal(bad)).contains("is not a version");
     }
-    assertThat(refusal("1.9.0")).contains("already recorded");
     assertThat(refusal("1.8.10")).contains("lower than 1.9.0");
     assertThat(refusal("1.10.0")).contains("CHANGELOG.md has no heading");
+  }
+
+  @Test
+  void buildsARecordedVersionWithoutRecordingItAgain() throws Exception {
+    shell(
+        """
+        ROOT=$PWD VERSION=1.9.0; . tools/packaging/release.sh
+        die() { echo "$*"; exit 1; }; find_java() { :; }; projects() { echo "$1"; }
+        maven() { mkdir -p target/libraries/io/escrowmq; echo "$*" >target/arguments; }
+        write_packages() { mkdir target/dist; cp target/arguments target/dist; }
+        release 1.9.0 && git diff --exit-code
+        """);
+    assertThat(tree.resolve("target/dist/arguments"))
+        .content()
+        .contains("javadoc")
+        .doesNotContain("baselines");
   }
 
   @Test
