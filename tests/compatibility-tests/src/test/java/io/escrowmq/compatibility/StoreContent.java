@@ -173,6 +173,8 @@ final class StoreContent {
     half("open-by-hand");
     Message parked = message(PAYMENTS, "parked");
     parked.putUserProperty("EMQ_CHECK_MAX_AGE_IN_SECONDS", "1");
+    // At the first check, the store's clock may be just short of that age.
+    parked.putUserProperty("EMQ_CHECK_INTERVAL_IN_SECONDS", "1");
     half("parked", parked);
     Awaitility.await()
         .atMost(java.time.Duration.ofMinutes(1))

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.Semaphore;
 
 /**
  * A feature whose data only the stores of later releases contain. Each store lists its features in
@@ -17,6 +18,12 @@ interface StoredFeature {
   Duration RETENTION_PASS_TIMEOUT = Duration.ofMinutes(3);
 
   Duration SLOW_POLL = Duration.ofSeconds(2);
+
+  /**
+   * Limits the stores that write features at once. Some features start a JVM within a request's
+   * time limit, which needs a free processor.
+   */
+  Semaphore WRITE_PERMITS = new Semaphore(Runtime.getRuntime().availableProcessors(), true);
 
   /** A key of the remembered values, present if the store was restored from a backup. */
   String RESTORED = "restored";
@@ -43,7 +50,12 @@ interface StoredFeature {
 
   static void writeAll(List<StoredFeature> features, Properties remembered) throws Exception {
     for (StoredFeature feature : features) {
-      feature.write(remembered);
+      WRITE_PERMITS.acquire();
+      try {
+        feature.write(remembered);
+      } finally {
+        WRITE_PERMITS.release();
+      }
       remembered.setProperty("feature." + feature.name(), "true");
     }
     for (StoredFeature feature : features) {
