@@ -108,6 +108,11 @@ final class ReleaseCommandIT {
     assertThat(run.code()).as(run.printed()).isZero();
     assertThat(tree.resolve(legacy + ".jar")).hasContent("new code");
     assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
+
+    Files.writeString(maven, "#!/bin/sh\n");
+    Run quiet = Commands.run(environment, "sh", tree.resolve("mq").toString(), "install");
+    assertThat(quiet.code()).isOne();
+    assertThat(quiet.printed()).contains("0.1.0-SNAPSHOT is not", "without Maven's -q");
   }
 
   private String refusal(String version) throws Exception {
