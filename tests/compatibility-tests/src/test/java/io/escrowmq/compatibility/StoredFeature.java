@@ -23,7 +23,7 @@ interface StoredFeature {
    * Limits the stores that write features at once. Some features start a JVM within a request's
    * time limit, which needs a free processor.
    */
-  Semaphore WRITE_PERMITS = new Semaphore(Runtime.getRuntime().availableProcessors(), true);
+  Semaphore WRITE_PERMITS = new Semaphore(Runtime.getRuntime().availableProcessors());
 
   /** A key of the remembered values, present if the store was restored from a backup. */
   String RESTORED = "restored";
@@ -50,11 +50,12 @@ interface StoredFeature {
 
   static void writeAll(List<StoredFeature> features, Properties remembered) throws Exception {
     for (StoredFeature feature : features) {
-      WRITE_PERMITS.acquire();
+      int permits = feature.startsProcess() ? 1 : 0;
+      WRITE_PERMITS.acquire(permits);
       try {
         feature.write(remembered);
       } finally {
-        WRITE_PERMITS.release();
+        WRITE_PERMITS.release(permits);
       }
       remembered.setProperty("feature." + feature.name(), "true");
     }
