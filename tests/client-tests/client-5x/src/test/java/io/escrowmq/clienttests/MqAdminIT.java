@@ -242,7 +242,7 @@ final class MqAdminIT {
     clients.inbox(group, topic, "*").awaitExactly(List.of("one", "two"));
   }
 
-  /** Runs the commands of "Consumer groups" in docs/operating/command-line.md. */
+  /** Runs the commands of docs/operating/groups.md. */
   @Test
   @Tag("campaign")
   @Tag("every-database")
