@@ -36,6 +36,7 @@ final class IgniteConnection implements AutoCloseable {
   private static final long PROBE_INTERVAL_MS = 2_000;
 
   private final IgniteClient client;
+  private final NodeRouteRepair routeRepair;
   private final String schema;
   private final Map<IgniteTable, RecordView<Tuple>> views = new ConcurrentHashMap<>();
 
@@ -61,6 +62,7 @@ final class IgniteConnection implements AutoCloseable {
     }
     this.schema = '"' + options.schema() + '"';
     this.client = IgniteFailures.translate(builder::build);
+    this.routeRepair = new NodeRouteRepair(client);
   }
 
   /** Whether the table that the schema's script creates last exists. */
@@ -84,14 +86,27 @@ final class IgniteConnection implements AutoCloseable {
     return view;
   }
 
+  /**
+   * Makes the client look up the primary replicas again. Ignite 3.1 caches them for each table
+   * object, and an outdated entry fails every transaction that writes this table after another.
+   */
+  void invalidateRoutes() {
+    views.clear();
+  }
+
   /** Runs work in a transaction, and rolls back unless the work has committed. */
   <T> T inTransaction(TransactionOptions options, Function<Transaction, T> work) {
+    routeRepair.run();
     Transaction transaction = client.transactions().begin(options);
     try {
       return work.apply(transaction);
     } finally {
       // If the rollback fails, Ignite ends the transaction with its connection or at its timeout.
-      var _ = transaction.rollbackAsync();
+      // The call blocks forever if a failed request has leaked the transaction's lock.
+      Thread _ =
+          Thread.startVirtualThread(() -> {
+            var _ = transaction.rollbackAsync();
+          });
     }
   }
 

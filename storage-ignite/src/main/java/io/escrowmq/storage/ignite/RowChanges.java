@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.ignite.table.Tuple;
 import org.apache.ignite.tx.Transaction;
 
@@ -43,14 +42,18 @@ final class RowChanges {
     return size;
   }
 
-  /** Sends all requests at once. */
-  CompletableFuture<Void> send(IgniteConnection connection, Transaction transaction) {
-    List<CompletableFuture<?>> requests = new ArrayList<>();
-    upserts.forEach(
-        (table, rows) -> requests.add(connection.view(table).upsertAllAsync(transaction, rows)));
-    deletes.forEach(
-        (table, keys) -> requests.add(connection.view(table).deleteAllAsync(transaction, keys)));
-    return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
+  /**
+   * Sends one request at a time. If a request of Ignite 3.1 starts after another has failed the
+   * transaction, the client leaks a lock, and the rollback blocks forever (source: {@code
+   * ClientTransaction.enlistFuture}).
+   */
+  void send(IgniteConnection connection, Transaction transaction, long timeoutMs) {
+    upserts.forEach((table, rows) ->
+        IgniteFailures.await(
+            timeoutMs, () -> connection.view(table).upsertAllAsync(transaction, rows)));
+    deletes.forEach((table, keys) ->
+        IgniteFailures.await(
+            timeoutMs, () -> connection.view(table).deleteAllAsync(transaction, keys)));
   }
 
   private Tuple add(Map<IgniteTable, List<Tuple>> rows, IgniteTable table, Object[] key) {

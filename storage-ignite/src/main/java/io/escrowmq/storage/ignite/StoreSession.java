@@ -95,11 +95,16 @@ final class StoreSession {
                       connection
                           .view(MQ_STORE)
                           .getAndUpsertAsync(transaction, next.toTuple(reader.store())))));
-          IgniteFailures.await(timeoutMs, () -> changes.send(connection, transaction));
+          changes.send(connection, transaction, timeoutMs);
           inDoubt = next;
           return next;
         };
-    committed = queries.excluding(changes.tables(), () -> commitVerified(timeoutMs, writes));
+    try {
+      committed = queries.excluding(changes.tables(), () -> commitVerified(timeoutMs, writes));
+    } catch (StorageException e) {
+      connection.invalidateRoutes();
+      throw e;
+    }
     inDoubt = null;
     timeoutFactor = 1;
   }
