@@ -145,7 +145,7 @@
     <flyway.version>12.4.0</flyway.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <grpc.version>1.84.1</grpc.version>
+    <grpc.version>1.84.3</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <californium.version>3.14.0</californium.version>
