@@ -3,7 +3,9 @@ package io.escrowmq.storage.ignite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.InvalidOptions;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.apache.ignite.internal.client.HostAndPort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,24 +86,38 @@ class IgniteOptionsTest {
               .ints(random.nextInt(5), 0, parts.size())
               .mapToObj(parts::get)
               .collect(Collectors.joining());
-      ConnectionOptions parsed;
-      try {
-        parsed = IgniteOptions.of(Map.of("addresses", text)).connection();
-      } catch (InvalidOptions e) {
-        assertThat(e.reasons()).as("seed %s: %s", seed, text).containsOnlyKeys("addresses");
-        continue;
+      if (checkAddresses(text, "seed " + seed + ": " + text)) {
+        accepted++;
       }
-      accepted++;
-      assertThat(parsed.addresses())
-          .as("seed %s: %s", seed, text)
-          .hasSameSizeAs(text.split(",", -1))
-          .map(address -> HostAndPort.parse(address, 10_800, "seed " + seed).host())
-          .isEqualTo(
-              parsed.managementUrls().stream()
-                  .map(url -> url.getHost().replaceAll("[\\[\\]]", ""))
-                  .toList());
     }
     assertThat(accepted).isGreaterThan(100);
+  }
+
+  @Tag("campaign")
+  @FuzzTest(maxDuration = "60s")
+  void fuzz(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    boolean _ = checkAddresses(text, text);
+  }
+
+  /** Returns whether the addresses are accepted. */
+  private static boolean checkAddresses(String text, String description) {
+    ConnectionOptions parsed;
+    try {
+      parsed = IgniteOptions.of(Map.of("addresses", text)).connection();
+    } catch (InvalidOptions e) {
+      assertThat(e.reasons()).as("%s", description).containsOnlyKeys("addresses");
+      return false;
+    }
+    assertThat(parsed.addresses())
+        .as("%s", description)
+        .hasSameSizeAs(text.split(",", -1))
+        .map(address -> HostAndPort.parse(address, 10_800, description).host())
+        .isEqualTo(
+            parsed.managementUrls().stream()
+                .map(url -> url.getHost().replaceAll("[\\[\\]]", ""))
+                .toList());
+    return true;
   }
 
   @Test
