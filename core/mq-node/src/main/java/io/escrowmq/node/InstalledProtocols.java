@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -61,12 +62,30 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
       Map<String, String> options = new HashMap<>(provider.listeners().options(place, plan));
       Map<String, String> own = new HashMap<>(options);
       own.remove(ListenerRules.ENABLED);
-      if (!plan.local() && !plan.insecure() && !provider.isProtected(own)) {
-        options.put(NodeSettings.ADDRESS, LOOPBACK);
+      if (!plan.insecure() && (plan.local() || !provider.isProtected(own))) {
+        requireNoNetworkAddress(provider, options);
+        if (!plan.local()) {
+          options.put(NodeSettings.ADDRESS, LOOPBACK);
+        }
       }
       all.put(provider.id(), options);
     }
     return all;
+  }
+
+  /** Refuses a plug-in's own bind address, which would bypass the server's security checks. */
+  private static void requireNoNetworkAddress(
+      ProtocolProvider provider, Map<String, String> options) {
+    String address = options.getOrDefault(NodeSettings.ADDRESS, LOOPBACK);
+    if (!Set.of(LOOPBACK, "::1", "localhost").contains(address)) {
+      throw new NodeStartException(
+          "Refusing to listen on the network without protection",
+          "escrowmq." + provider.id() + "." + NodeSettings.ADDRESS + "=" + address,
+          "a protocol may leave "
+              + LOOPBACK
+              + " only if it is protected, and the server listens on the network",
+          "Remove the setting, protect the protocol and set escrowmq.bind-address, or accept the risk with escrowmq.allow-insecure-bind=true.");
+    }
   }
 
   /**

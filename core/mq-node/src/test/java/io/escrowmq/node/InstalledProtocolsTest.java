@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerPlace;
@@ -80,6 +81,21 @@ final class InstalledProtocolsTest {
     assertThat(protocols.ports(plan(Map.of("news-port", "0"), true)))
         .isEqualTo(Map.of("paper", 7000, "news", 0));
     assertThat(protocols.ports(plan(Map.of("enabled", "false"), true))).isEmpty();
+  }
+
+  @Test
+  void aProtocolsOwnNetworkAddressNeedsTheServersChecks() {
+    Map<String, String> plain = Map.of(NodeSettings.ADDRESS, "192.0.2.1");
+    Map<String, String> encrypted = Map.of(NodeSettings.ADDRESS, "192.0.2.1", "ink", "invisible");
+    ServerPlan local =
+        new ServerPlan(Map.of("paper", encrypted), true, false, false, false, List.of());
+
+    assertThatThrownBy(() -> paper(0, plain, false))
+        .hasMessageContaining("escrowmq.paper.bind-address");
+    assertThatThrownBy(() -> protocols.optionsAt(ListenerPlace.FIRST, local))
+        .hasMessageContaining("escrowmq.paper.bind-address");
+    assertThat(paper(0, plain, true)).containsEntry(NodeSettings.ADDRESS, "192.0.2.1");
+    assertThat(paper(0, encrypted, false)).containsEntry(NodeSettings.ADDRESS, "192.0.2.1");
   }
 
   @Test
