@@ -140,7 +140,7 @@ final class ShardLeaseManager {
     self = new ServerState(settings.serverName(), address, "", true);
     List<Thread> opening = runRound();
     opening.forEach(ShardLeaseManager::join);
-    runRound();
+    runRoundSafely();
     Thread.ofPlatform().daemon().name("shard-keeper").start(this::runLoop);
   }
 

@@ -67,6 +67,27 @@ final class ShardLeaseManagerTest {
   }
 
   @Test
+  void anOutageAfterTheShardsHaveOpenedDoesNotAbortTheStart() {
+    AtomicInteger opened = new AtomicInteger();
+    ShardLeaseManager manager =
+        keeper(
+            "a",
+            shard -> {
+              EscrowNode node = open(shard);
+              if (opened.incrementAndGet() == SHARDS) {
+                store.away(true);
+              }
+              return node;
+            });
+
+    manager.start("a:9876");
+    assertThat(manager.view().error()).isNotEmpty();
+    store.away(false);
+
+    awaitShares(Map.of("a", SHARDS));
+  }
+
+  @Test
   void serversThatComeGetTheirShareAndNobodyHasAShardTwice() {
     start("a");
     start("b");
