@@ -47,11 +47,18 @@ final class IgniteBenchmark {
 
   void run() throws Exception {
     setup.print(
-        "%n%d Ignite nodes and replicas with raft.fsync, bodies of %d bytes, %d threads, %d rounds of %d s%n",
-        NODES, OfficialProducers.BODY_BYTES, threads, rounds, load.length().toSeconds());
+        "%n%d Ignite nodes and replicas with raft.fsync, bodies of %d bytes, %d threads, %d rounds of %d s, write deadline %d s%n",
+        NODES,
+        OfficialProducers.BODY_BYTES,
+        threads,
+        rounds,
+        load.length().toSeconds(),
+        TIMEOUT.toSeconds());
     try (DevIgnite ignite = DevIgnite.start(NODES)) {
       List<String> settings = new ArrayList<>(ignite.serverSettings(STORE));
       settings.add("--escrowmq.storage.type=ignite");
+      // A saturated cluster pauses for seconds. The inserts wait for it, so the sends must too.
+      settings.add("--escrowmq.storage.ignite.write-deadline=" + TIMEOUT.toSeconds() + "s");
       new BenchmarkServers(setup)
           .withEscrowMq(
               "EscrowMQ on ignite",
