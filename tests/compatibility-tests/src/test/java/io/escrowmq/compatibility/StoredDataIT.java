@@ -29,6 +29,8 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * If a store no longer opens, its engine needs a migration; never change the files in {@code
  * src/test/resources/stores}. {@code -Dstores.only=RELEASE} opens only the stores of one release.
  */
+@Execution(ExecutionMode.CONCURRENT)
 final class StoredDataIT {
   private static final Path STORES = Path.of("src", "test", "resources", "stores");
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -53,9 +56,14 @@ final class StoredDataIT {
   private static final String KEY_ID = "3f72e6f9b3f1627f";
 
   private static final String MARIADB = Engine.MARIADB.title() + ".zip";
+  private static final String RAFT = Engine.RAFT.title() + ".zip";
 
   static List<Path> stores() throws IOException {
-    return packed(file -> !file.endsWith(BACKUP) && !file.endsWith(MARIADB));
+    return packed(file -> Stream.of(BACKUP, MARIADB, RAFT).noneMatch(file::endsWith));
+  }
+
+  static List<Path> raftStores() throws IOException {
+    return packed(file -> file.endsWith(RAFT));
   }
 
   static List<Path> mariaDbStores() throws IOException {
@@ -105,6 +113,14 @@ final class StoredDataIT {
       new IntakeRows(engine, postgres.url("public")).run(dump(folder));
       check(engine, folder, postgres.url("mq"));
     }
+  }
+
+  /** One at a time, because all these stores have the same member port. */
+  @Execution(ExecutionMode.SAME_THREAD)
+  @ParameterizedTest
+  @MethodSource("raftStores")
+  void aRaftStoreOpensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
+    opensWholeAndGoesOn(store, folder);
   }
 
   @Tag("mariadb")
