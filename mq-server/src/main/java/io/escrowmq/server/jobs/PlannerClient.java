@@ -41,6 +41,11 @@ public final class PlannerClient implements AutoCloseable {
     this.time = time;
   }
 
+  /** Returns the time for a start of the planner and for one request of every session. */
+  public static Duration responseTimeout(Duration planTimeout) {
+    return START_TIMEOUT.plus(planTimeout.multipliedBy(MAX_SESSIONS));
+  }
+
   /** Opens a session, which the caller must close. */
   public PlannerSession open() {
     if (!sessions.tryAcquire()) {

@@ -86,7 +86,6 @@ final class SqlJobsIT {
             "--escrowmq.jobs.destinations-file=" + destinations);
     assertThat(server.admin("sql list")).contains("There are no jobs");
     assertThat(SqlTestServer.childProcesses()).as("processes of a server without jobs").isEmpty();
-    // Unlike the command line, this request has no timeout for the planner's start.
     server.send("first", "{'n':1}");
     assertThat(server.get("/api/v1/topics/first/columns")).contains("CREATE TABLE");
   }

@@ -2,6 +2,7 @@ package io.escrowmq.server;
 
 import static io.escrowmq.server.SqlTestServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.node.ClusterServer;
 import io.netty.pkitesting.CertificateBuilder;
@@ -11,7 +12,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +77,30 @@ final class SqlShardsIT {
           .containsOnly(epochs(cluster).getFirst())
           .doesNotContain(first);
     }
+  }
+
+  /** The pause exceeds the usual timeouts of a forwarded request and of the command line. */
+  @Test
+  void aChangeWaitsForASlowPlanner(@TempDir Path folder) throws Exception {
+    try (SqlTestServer server = start(folder)) {
+      SqlTestServer.eventually(() -> server.admin("sql list"));
+      server.admin("sql apply sums --preview -e", SCRIPT);
+      long planner = SqlTestServer.childProcesses().getFirst().pid();
+      signal("-STOP", planner);
+      CompletableFuture<String> change =
+          CompletableFuture.supplyAsync(
+              () -> server.admin("sql apply sums -e", SCRIPT), Thread::startVirtualThread);
+
+      assertThatThrownBy(() -> change.get(35, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
+      signal("-CONT", planner);
+
+      assertThat(change.get()).contains("version 1, applied");
+    }
+  }
+
+  private static void signal(String signal, long pid) throws Exception {
+    assertThat(new ProcessBuilder("kill", signal, Long.toString(pid)).start().waitFor()).isZero();
   }
 
   private static List<Long> epochs(ClusterServer cluster) {

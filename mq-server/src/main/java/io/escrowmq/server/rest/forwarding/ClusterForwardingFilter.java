@@ -4,6 +4,7 @@ import io.escrowmq.http.api.ContentType;
 import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.jobs.PlannerClient;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
@@ -15,6 +16,7 @@ import io.escrowmq.server.rest.ResponseHeaders;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.forwarding.RouteResolver.Route;
+import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -34,6 +36,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.springframework.beans.BeanUtils;
@@ -62,10 +65,15 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
           ResponseHeaders.TRAIL_COMPLETE,
           OmissionNotice.HEADER);
 
+  /** The request attribute with the timeout of the requests to other servers. */
+  private static final String TIMEOUT_ATTRIBUTE =
+      ClusterForwardingFilter.class.getName() + ".timeout";
+
   private final NodeLifecycle lifecycle;
   private final PeerHttpClientProvider peers;
   private final ForwardedRequestFilter forwardedRequestFilter;
   private final RouteResolver routeResolver;
+  private final Duration plannerTimeout;
 
   /** The merge functions that have dependencies. */
   private final ObjectProvider<MergeFunction> mergeBeans;
@@ -75,11 +83,13 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       PeerHttpClientProvider peers,
       ForwardedRequestFilter forwardedRequestFilter,
       RouteResolver routeResolver,
+      EscrowSettings settings,
       ObjectProvider<MergeFunction> mergeBeans) {
     this.lifecycle = lifecycle;
     this.peers = peers;
     this.forwardedRequestFilter = forwardedRequestFilter;
     this.routeResolver = routeResolver;
+    this.plannerTimeout = PlannerClient.responseTimeout(settings.jobs().planTimeout());
     this.mergeBeans = mergeBeans;
   }
 
@@ -92,6 +102,8 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       return;
     }
     Route route = routeResolver.of(request);
+    request.setAttribute(
+        TIMEOUT_ATTRIBUTE, route.usesPlanner() ? plannerTimeout : PeerHttpClientProvider.TIMEOUT);
     if (route.answeredBy() != RouteTarget.THIS_SERVER) {
       // Forwarding and merging drop the brokers' response headers.
       QueryParameterCheck.reportIgnored(request, response, route.parameters());
@@ -320,7 +332,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
         URI.create(peers.scheme() + "://" + server.http() + request.getRequestURI() + "?" + query);
     HttpRequest.Builder forwarded =
         HttpRequest.newBuilder(uri)
-            .timeout(PeerHttpClientProvider.TIMEOUT)
+            .timeout((Duration) request.getAttribute(TIMEOUT_ATTRIBUTE))
             .header("Content-Type", contentType(request))
             .method(request.getMethod(), BodyPublishers.ofByteArray(body));
     new RestCaller(request).traceHeaders().properties().forEach(forwarded::header);

@@ -30,19 +30,21 @@ import org.springframework.web.util.ServletRequestPathUtils;
 record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
   private static final Route LOCAL_ROUTE =
-      new Route(RouteTarget.THIS_SERVER, false, Optional.empty(), Set.of());
+      new Route(RouteTarget.THIS_SERVER, false, false, Optional.empty(), Set.of());
 
   /**
    * A route of the REST API.
    *
    * @param answeredBy the server or broker that handles the route
    * @param streamed whether the response is streamed and can have any length
+   * @param usesPlanner whether the route declares {@link UsesPlanner}
    * @param merge the function that the route declares with {@link MergedBy}
    * @param parameters the names of the query parameters
    */
   record Route(
       RouteTarget answeredBy,
       boolean streamed,
+      boolean usesPlanner,
       Optional<Class<? extends MergeFunction>> merge,
       Set<String> parameters) {
 
@@ -57,6 +59,7 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
       return new Route(
           annotation == null ? RouteTarget.ONE_BROKER : annotation.value(),
           streamed,
+          handler.hasMethodAnnotation(UsesPlanner.class),
           Optional.ofNullable(handler.getMethodAnnotation(MergedBy.class)).map(MergedBy::value),
           QueryParameterCheck.knownNames(handler));
     }

@@ -8,6 +8,7 @@ import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.forwarding.UsesPlanner;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ record JobController(
    */
   @PutMapping("/{name}")
   @MergedBy(JobMerges.ApplyMerge.class)
+  @UsesPlanner
   JobChangeResult apply(
       @PathVariable String name,
       @RequestBody JobChange change,

@@ -13,6 +13,7 @@ import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.forwarding.ClusterForwardingFilter;
+import io.escrowmq.server.rest.forwarding.UsesPlanner;
 import io.escrowmq.server.rest.jobs.SamplePage.SampleRequest;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
@@ -70,6 +71,7 @@ final class SqlController {
 
   /** Derives a CREATE TABLE statement from the newest 1,000 messages of a topic. */
   @GetMapping("/api/v1/topics/{name}/columns")
+  @UsesPlanner
   TopicColumns columns(@PathVariable String name) {
     try (PlannerSession planner = supervisor.planner().open()) {
       TopicSampler sampler = new TopicSampler(sources(), List.of(name), DEFAULT_SAMPLE_SIZE);
@@ -97,6 +99,7 @@ final class SqlController {
    * of server-sent events, as docs/operating/sql-jobs.md describes.
    */
   @PostMapping("/api/v1/sql/try")
+  @UsesPlanner
   void trial(@RequestBody TrialRequest request, HttpServletResponse response) {
     String script = ScriptText.normalize(request.script());
     int last = requireNonNullElse(request.last(), DEFAULT_SAMPLE_SIZE);

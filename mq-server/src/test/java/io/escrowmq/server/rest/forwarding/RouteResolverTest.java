@@ -179,6 +179,17 @@ final class RouteResolverTest {
     assertThat(route("GET", "/actuator/health").answeredBy()).isEqualTo(RouteTarget.THIS_SERVER);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "PUT, jobs/x, true",
+    "POST, sql/try, true",
+    "GET, topics/x/columns, true",
+    "GET, jobs/x, false"
+  })
+  void onlyRoutesThatPlanWaitForThePlanner(String method, String path, boolean expected) {
+    assertThat(route(method, "/api/v1/" + path).usesPlanner()).isEqualTo(expected);
+  }
+
   @Test
   void answersOfAnyLengthAreHandedOnAsTheyCome() {
     assertThat(List.of("/api/v1/live", "/api/v1/audit/export", "/api/v1/transactions/export"))

@@ -3,6 +3,7 @@ package io.escrowmq.commandline.login;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.AdminApiResponse;
 import io.escrowmq.commandline.rest.SavedSessions;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.server.files.TextFileReader;
@@ -60,7 +61,7 @@ public final class LoginCommand implements Callable<Integer> {
           "--secret-file needs --user, and --port cannot be combined with --user",
           "Use --user for a password, or neither --user nor --secret-file for a browser.");
     }
-    AdminApiClient.Reply reply = user == null ? inBrowser() : withPassword(user);
+    AdminApiResponse reply = user == null ? inBrowser() : withPassword(user);
     JsonNode session = reply.body();
     if (!session.path("asked").asBoolean(false)) {
       return api.print(session, api.base() + " does not authenticate users: nothing to do");
@@ -83,11 +84,11 @@ public final class LoginCommand implements Callable<Integer> {
                 api.base(), session.path("user").asString(), roles.isEmpty() ? "none" : roles));
   }
 
-  private AdminApiClient.Reply withPassword(String name) {
+  private AdminApiResponse withPassword(String name) {
     return api.exchange("POST", SESSION, Map.of("user", name, "secret", secret(name)), Map.of());
   }
 
-  private AdminApiClient.Reply inBrowser() {
+  private AdminApiResponse inBrowser() {
     if (!api.exchange("GET", SESSION + "/methods", null, Map.of())
         .body()
         .path("oidc")
@@ -98,7 +99,7 @@ public final class LoginCommand implements Callable<Integer> {
     }
     try (RedirectListener listener = RedirectListener.open(port)) {
       String redirectUri = listener.uri();
-      AdminApiClient.Reply started =
+      AdminApiResponse started =
           api.exchange(
               "POST", SESSION + "/oidc/start", Map.of("redirectUri", redirectUri), Map.of());
       String url = started.body().path("url").asString();

@@ -41,7 +41,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -98,6 +97,7 @@ public final class AdminApiClient {
   private @Nullable String authorization;
 
   private @Nullable HttpClient kept;
+  private boolean responsesTimeOut = true;
 
   /** Returns the environment of the command. */
   public CommandEnvironment environment() {
@@ -202,7 +202,7 @@ public final class AdminApiClient {
           client.send(request.build(), BodyHandlers.ofInputStream());
       try (InputStream body = response.body()) {
         if (response.statusCode() / 100 != 2) {
-          parseResponse(
+          AdminApiResponse.parseBody(
               response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
         }
         copy(body, target);
@@ -228,7 +228,7 @@ public final class AdminApiClient {
   }
 
   /** Like {@link #send}, but with these headers in place of the credentials. */
-  public Reply exchange(
+  public AdminApiResponse exchange(
       String method, String path, @Nullable Object body, Map<String, String> headers) {
     BodyPublisher publisher =
         body == null
@@ -241,9 +241,9 @@ public final class AdminApiClient {
             .method(method, publisher);
     try {
       HttpResponse<String> response = exchange(request.build());
-      JsonNode answer = parseResponse(response.statusCode(), response.body());
+      JsonNode answer = AdminApiResponse.parseBody(response.statusCode(), response.body());
       answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
-      return new Reply(answer, response.headers());
+      return new AdminApiResponse(answer, response.headers());
     } catch (IOException e) {
       throw connectionFailure(e);
     } catch (InterruptedException e) {
@@ -275,27 +275,15 @@ public final class AdminApiClient {
     };
   }
 
+  /** Disables the response timeout, for requests whose time limit is a setting of the server. */
+  public void disableResponseTimeout() {
+    responsesTimeOut = false;
+  }
+
   /** A connection that several requests share. */
   public interface Connection extends AutoCloseable {
     @Override
     void close();
-  }
-
-  /** A successful response. */
-  public record Reply(JsonNode body, HttpHeaders headers) {
-
-    /** Returns the value of a cookie that the response sets. Throws if the cookie is missing. */
-    public String cookie(String name) {
-      return headers.allValues("Set-Cookie").stream()
-          .filter(cookie -> cookie.startsWith(name + "="))
-          .map(cookie -> cookie.substring(name.length() + 1).split(";", 2)[0])
-          .findFirst()
-          .orElseThrow(() ->
-              new CliException(
-                  ExitCode.FAILED,
-                  "the response lacks the cookie " + name,
-                  "Make the proxy in front of the server pass on cookies."));
-    }
   }
 
   /** Returns the sessions that {@code login} has saved. */
@@ -329,7 +317,7 @@ public final class AdminApiClient {
     String base = base();
     HttpRequest.Builder request;
     try {
-      request = HttpRequest.newBuilder(URI.create(base + path + named)).timeout(REQUEST_TIMEOUT);
+      request = HttpRequest.newBuilder(URI.create(base + path + named));
     } catch (IllegalArgumentException e) {
       throw CliException.usage(
           base + " is not a valid server address (" + e.getMessage() + ")",
@@ -337,6 +325,9 @@ public final class AdminApiClient {
               ? "Host names must not contain an underscore: use another name of the host, or"
                   + " its IP address."
               : "Use a URL such as http://127.0.0.1:8080.");
+    }
+    if (responsesTimeOut) {
+      request.timeout(REQUEST_TIMEOUT);
     }
     headers.forEach(request::header);
     return request;
@@ -470,28 +461,5 @@ public final class AdminApiClient {
       err().println("mq: " + e.getMessage());
       return Optional.empty();
     }
-  }
-
-  private static JsonNode parseResponse(int status, String body) {
-    boolean ok = status / 100 == 2;
-    JsonNode content;
-    try {
-      content = JSON.readTree(body);
-    } catch (JacksonException e) {
-      throw CliException.ofResponse(
-          status >= 500 ? status : 0, // keep a proxy's 5xx, so that callers can retry
-          "",
-          "the response (HTTP " + status + ") is not JSON",
-          "Check that --server is the address of an EscrowMQ server. With TLS, the address"
-              + " begins with https://.");
-    }
-    if (!ok) {
-      throw CliException.ofResponse(
-          status,
-          content.path("code").asString(""),
-          content.path("detail").asString("HTTP " + status),
-          content.path("hint").asString(""));
-    }
-    return content;
   }
 }

@@ -100,6 +100,7 @@ public final class SqlCommand extends ParentCommand {
   int describe(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC", description = "The topic") String topic) {
+    api.disableResponseTimeout();
     JsonNode answer = api.get("/api/v1/topics/" + AdminApiClient.encode(topic) + "/columns");
     return api.print(answer, answer.path("statement").asString().stripTrailing());
   }
@@ -122,6 +123,7 @@ public final class SqlCommand extends ParentCommand {
           int last,
       @Option(names = "--follow", description = "Continue with new messages, for up to ten minutes")
           boolean follow) {
+    api.disableResponseTimeout();
     return source.withScript(
         api,
         file,
@@ -145,6 +147,7 @@ public final class SqlCommand extends ParentCommand {
           @Nullable String file,
       @Mixin ScriptOptions source,
       @Mixin ApplyOptions options) {
+    api.disableResponseTimeout();
     return source.withScript(
         api,
         file,

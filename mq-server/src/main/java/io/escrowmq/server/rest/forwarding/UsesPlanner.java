@@ -1,0 +1,11 @@
+package io.escrowmq.server.rest.forwarding;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Marks a route that calls the SQL planner, so that a forwarding server waits for the planner. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface UsesPlanner {}
