@@ -6,6 +6,8 @@ import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ServerPlan;
 import io.escrowmq.spi.storage.StorageOption;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -77,7 +78,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   private static void requireNoNetworkAddress(
       ProtocolProvider provider, Map<String, String> options) {
     String address = options.getOrDefault(NodeSettings.ADDRESS, LOOPBACK);
-    if (!Set.of(LOOPBACK, "::1", "localhost").contains(address)) {
+    if (!"false".equals(options.get(ListenerRules.ENABLED)) && !isLoopback(address)) {
       throw new NodeStartException(
           "Refusing to listen on the network without protection",
           "escrowmq." + provider.id() + "." + NodeSettings.ADDRESS + "=" + address,
@@ -86,6 +87,11 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
               + " only if it is protected, and the server listens on the network",
           "Remove the setting, protect the protocol and set escrowmq.bind-address, or accept the risk with escrowmq.allow-insecure-bind=true.");
     }
+  }
+
+  private static boolean isLoopback(String host) {
+    InetAddress resolved = new InetSocketAddress(host, 0).getAddress();
+    return resolved != null && resolved.isLoopbackAddress();
   }
 
   /**

@@ -94,6 +94,8 @@ final class InstalledProtocolsTest {
         .hasMessageContaining("escrowmq.paper.bind-address");
     assertThatThrownBy(() -> protocols.optionsAt(ListenerPlace.FIRST, local))
         .hasMessageContaining("escrowmq.paper.bind-address");
+    assertThat(paper(0, Map.of(NodeSettings.ADDRESS, "192.0.2.1", "enabled", "false"), false))
+        .containsEntry("enabled", "false");
     assertThat(paper(0, plain, true)).containsEntry(NodeSettings.ADDRESS, "192.0.2.1");
     assertThat(paper(0, encrypted, false)).containsEntry(NodeSettings.ADDRESS, "192.0.2.1");
   }
