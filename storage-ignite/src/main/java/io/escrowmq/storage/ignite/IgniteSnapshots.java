@@ -22,7 +22,7 @@ record IgniteSnapshots(StoreReader live, StoredDecisions decisions, ReceiptDispa
   @Override
   public <T> T read(Function<StoreReads, T> reads) {
     return live.inLongSnapshot(reader -> {
-      StoreCaches caches = new StoreCaches(0, decisions);
+      StoreCaches caches = new StoreCaches(0, decisions.snapshot());
       try {
         StoreRow store = StoreRow.read(reader);
         caches.heads().publish(new QueueRows(reader, caches.positions()).load(store));

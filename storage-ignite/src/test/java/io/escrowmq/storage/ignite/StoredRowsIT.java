@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -24,6 +25,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.ScratchStores;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -87,6 +89,25 @@ class StoredRowsIT {
           .containsEntry("visible-bytes", 0L);
     }
     assertThat(store.rows()).containsOnlyKeys(MQ_STORE, MQ_QUEUE, MQ_HOLD_COUNT, MQ_ROW);
+  }
+
+  @Test
+  void aSnapshotKeepsDecisionsThatExpireMeanwhile() {
+    HoldId id = new HoldId(-1, 3);
+    try (Storage storage = fill(store)) {
+      write(storage, new Mutation.Discard(id));
+
+      HoldStatus inSnapshot =
+          ((Snapshots.OfReads) storage.snapshots().orElseThrow())
+              .read(snapshot -> {
+                time.advance(Duration.ofDays(8));
+                storage.maintenance().retain();
+                return snapshot.escrow().status(id);
+              });
+
+      assertThat(storage.escrow().status(id)).isEqualTo(HoldStatus.UNKNOWN);
+      assertThat(inSnapshot.state()).isEqualTo(HoldStatus.State.DISCARDED);
+    }
   }
 
   @Test

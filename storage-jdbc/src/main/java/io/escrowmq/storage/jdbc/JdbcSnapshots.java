@@ -40,7 +40,7 @@ record JdbcSnapshots(
               new TailCache(0),
               new DueTimeLowerBounds(),
               new BucketRegistry(bucketRegistry.limits()),
-              decisions);
+              decisions.snapshot());
       boolean _ =
           reads.read(handle -> {
             QueueHeadLoader.publish(handle, connectionFactory.dialect(), cache);

@@ -15,6 +15,13 @@ public final class StoredDecisions {
     expiredBeforeMs = timeMs;
   }
 
+  /** Returns a copy in which no further decisions expire, for a snapshot. */
+  public StoredDecisions snapshot() {
+    StoredDecisions copy = new StoredDecisions();
+    copy.expireBefore(expiredBeforeMs);
+    return copy;
+  }
+
   /** Returns the earliest decision time that is still retained. */
   public long sinceMs() {
     return expiredBeforeMs;
