@@ -107,6 +107,7 @@ public final class StorageCopy {
         progress.onPhase("comparing " + to.name() + " with " + from.name());
         CopyFigures same =
             translateErrors(() -> new StoreComparison(source, target, progress).run());
+        requireStillOwned(source);
         translateErrors(() -> {
           ArchiveIdentityRow.markAsCopy(target);
           CopyMark.clear(target);
@@ -147,6 +148,18 @@ public final class StorageCopy {
                   : ""));
     }
     OfflineStore.translateErrors(from, () -> source.maintenance().verify());
+  }
+
+  /** A server that takes over a database's store adds messages that this process cannot see. */
+  private void requireStillOwned(Storage source) {
+    StorageHealth health = source.maintenance().health();
+    if (health.state() == StorageHealth.State.DOWN) {
+      throw new StorageCopyException(
+          Reason.FAILED,
+          from.name() + " may have changed during the copy: " + health.reason(),
+          "Stop all servers of the source. " + REMEDY,
+          null);
+    }
   }
 
   private void checkTarget(Storage target) {
