@@ -34,6 +34,15 @@ final class IgniteLeases implements ShardLeases {
     static LeaseRow free(int shard, long epoch) {
       return new LeaseRow(new ShardLease(shard, "", epoch), "", 0);
     }
+
+    Tuple toTuple(String store) {
+      return MQ_LEASE
+          .key(store, lease.shard())
+          .set("server", lease.server())
+          .set("epoch", lease.epoch())
+          .set("address", address)
+          .set("until_ms", untilMs);
+    }
   }
 
   IgniteLeases(
@@ -49,7 +58,7 @@ final class IgniteLeases implements ShardLeases {
 
   void createMissing(int shards) {
     for (int shard = 0; shard < shards; shard++) {
-      Tuple free = toTuple(LeaseRow.free(shard, 0));
+      Tuple free = LeaseRow.free(shard, 0).toTuple(reader.store());
       boolean _ = IgniteFailures.await(() -> connection.view(MQ_LEASE).insertAsync(null, free));
     }
   }
@@ -99,6 +108,26 @@ final class IgniteLeases implements ShardLeases {
     boolean _ = update(lease, () -> LeaseRow.free(lease.shard(), lease.epoch()));
   }
 
+  /**
+   * Prepares a shard for a program without a lease, such as a copy. Revoking an expired lease makes
+   * a paused server acquire and open the shard again. Throws if the lease is current.
+   */
+  static void revokeExpired(IgniteConnection connection, String store, int shard) {
+    Tuple row = new StoreReader(connection, store).get(MQ_LEASE, shard).orElse(null);
+    if (row == null || row.stringValue("server").isEmpty()) {
+      return;
+    }
+    LeaseRow found = LeaseRow.of(row);
+    Tuple free = LeaseRow.free(shard, found.lease.epoch()).toTuple(store);
+    if (found.untilMs > connection.clockMs()
+        || !IgniteFailures.await(() -> connection.view(MQ_LEASE).replaceAsync(null, row, free))) {
+      throw StorageException.fatal(
+          "shard %s of the store %s is leased by server %s"
+              .formatted(shard, store, found.lease.server()),
+          "Stop all servers of that store; after a kill, wait for escrowmq.cluster.lease. Or choose another escrowmq.storage.ignite.store.");
+    }
+  }
+
   void requireLatest(ShardLease lease) {
     if (readIfLatest(lease).isEmpty()) {
       throw StorageException.fatal(
@@ -125,16 +154,9 @@ final class IgniteLeases implements ShardLeases {
   }
 
   private boolean replace(LeaseRow expected, LeaseRow next) {
-    return IgniteFailures.await(
-        () -> connection.view(MQ_LEASE).replaceAsync(null, toTuple(expected), toTuple(next)));
-  }
-
-  private Tuple toTuple(LeaseRow row) {
-    return MQ_LEASE
-        .key(reader.store(), row.lease.shard())
-        .set("server", row.lease.server())
-        .set("epoch", row.lease.epoch())
-        .set("address", row.address)
-        .set("until_ms", row.untilMs);
+    return IgniteFailures.await(() ->
+        connection
+            .view(MQ_LEASE)
+            .replaceAsync(null, expected.toTuple(reader.store()), next.toTuple(reader.store())));
   }
 }

@@ -98,6 +98,7 @@ final class IgniteMaintenance implements Maintenance {
   @Override
   public StorageHealth health() {
     StorageHealth writer = health.health();
-    return writer.writable() ? cluster.health() : writer;
+    StorageHealth nodes = cluster.health();
+    return writer.writable() && nodes.state() != StorageHealth.State.UP ? nodes : writer;
   }
 }

@@ -15,11 +15,15 @@ import io.escrowmq.spi.storage.StorageSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Provides the storage engine with the id {@code ignite}. */
 public final class IgniteStorageProvider implements StorageProvider {
 
   static final String ID = "ignite";
+
+  private static final Pattern SHARD_NAME = Pattern.compile("(.+)_(0|[1-9][0-9]{0,8})");
 
   @Override
   public String id() {
@@ -48,7 +52,12 @@ public final class IgniteStorageProvider implements StorageProvider {
               IgniteFailures.retry(
                   IgniteConnection.START_TIMEOUT,
                   () -> {
-                    requireUnsharded(reader);
+                    requireUnsharded(cluster.connection(), options);
+                    Matcher shard = SHARD_NAME.matcher(options.store());
+                    if (shard.matches()) {
+                      IgniteLeases.revokeExpired(
+                          cluster.connection(), shard.group(1), Integer.parseInt(shard.group(2)));
+                    }
                     return OwnerSilence.await(reader, options.ownTimeoutMs());
                   });
           IgniteEngine.Claim claim = new IgniteEngine.Claim(ownerCheck, () -> {}, CommitMark.NONE);
@@ -59,8 +68,12 @@ public final class IgniteStorageProvider implements StorageProvider {
         });
   }
 
-  private static void requireUnsharded(StoreReader reader) {
-    if (reader.get(MQ_LEASE, 0).isPresent()) {
+  /** A copied or restored shard has no lease until the first server with shards starts. */
+  private static void requireUnsharded(IgniteConnection connection, IgniteOptions options) {
+    StoreReader reader = new StoreReader(connection, options.store());
+    StoreReader firstShard = new StoreReader(connection, options.forShard(0, 1).store());
+    if (reader.get(MQ_LEASE, 0).isPresent()
+        || (reader.get(MQ_STORE).isEmpty() && firstShard.get(MQ_STORE).isPresent())) {
       throw StorageException.refused(
           "the store " + reader.store() + " has shards",
           "Set escrowmq.cluster.shards. To copy one shard, name it as the store, as in"

@@ -70,6 +70,7 @@ final class IgniteWriter implements Runnable {
           commitWithRetries(group);
         }
         heartbeatIfDue();
+        health.expireBatchFailure(time.nanos());
       } catch (RuntimeException e) {
         LOG.error("the writer hit an unexpected error; the group is rejected", e);
         group.forEach(job -> job.fail(e));
@@ -99,13 +100,23 @@ final class IgniteWriter implements Runnable {
           return;
         }
         if (attempt == MAX_ATTEMPTS || session.foreign().isPresent()) {
-          reportFailure(e);
-        } else {
-          IgniteFailures.backOff(attempt);
+          abandon(group, e);
+          return;
         }
+        IgniteFailures.backOff(attempt);
       }
     }
     fail(group, WriteFailures.notWritten(health.reason()));
+  }
+
+  /** Heartbeats write one table only, so they can succeed while every group fails. */
+  private void abandon(List<WriterJob> group, StorageException failure) {
+    reportFailure(failure);
+    fail(group, WriteFailures.notWritten(health.reason()));
+    heartbeatIfDue();
+    if (!health.isDown()) {
+      health.batchFailed(String.valueOf(failure.getMessage()), time.nanos());
+    }
   }
 
   private void commit(List<WriterJob> pending, long startNs) {

@@ -43,6 +43,7 @@ import java.util.function.Function;
 import org.apache.ignite.lang.IgniteException;
 import org.apache.ignite.table.RecordView;
 import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.Transaction;
 import org.apache.ignite.tx.TransactionOptions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +89,62 @@ class IgniteFaultsIT {
       proxy.awaitFault();
       append(storage, "m1").join();
       assertThat(texts(storage)).containsExactly("m0", "m1");
+    }
+  }
+
+  @Test
+  void openingAShardByNameRevokesTheExpiredLeaseOfItsServer() {
+    try (SharedStore shared = store.share()) {
+      var lease = shared.leases().acquire(0, "paused", LONG).orElseThrow();
+      assertThatThrownBy(() -> firstShard().open()).hasMessageContaining("leased by server paused");
+
+      assertThat(shared.leases().renew(lease, "", LONG.negated())).isTrue();
+      firstShard().open().close();
+
+      assertThat(shared.leases().renew(lease, "", LONG)).isFalse();
+    }
+  }
+
+  @Test
+  void aStartWithoutShardsDoesNotHideACopiedShard() {
+    try (Storage copy = firstShard().open()) {
+      append(copy, "m0").join();
+    }
+
+    assertThatThrownBy(store::open).hasMessageContaining("has shards");
+
+    try (SharedStore shared = store.share();
+        Storage shard = shared.open(shared.leases().acquire(0, "a", LONG).orElseThrow())) {
+      assertThat(texts(shard)).containsExactly("m0");
+    }
+  }
+
+  private TestStore firstShard() {
+    return store.with("store", store.options().store() + "_0");
+  }
+
+  @Test
+  void writesThatFailWhileHeartbeatsSucceedDegradeTheHealth() {
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      Transaction operator =
+          admin.inTransaction(
+              new TransactionOptions(),
+              transaction -> {
+                admin
+                    .view(IgniteTable.MQ_MESSAGE)
+                    .delete(
+                        transaction, IgniteTable.MQ_MESSAGE.key(store.options().store(), 1, 1L));
+                assertThatThrownBy(append(storage, "m1")::join)
+                    .hasCauseInstanceOf(StorageException.Overloaded.class);
+                TestStore.awaitHealth(
+                    storage, health -> health.reason().contains("fails some writes"));
+                return transaction;
+              });
+      operator.rollback();
+
+      append(storage, "m2").join();
+      assertThat(texts(storage)).containsExactly("m0", "m2");
     }
   }
 
