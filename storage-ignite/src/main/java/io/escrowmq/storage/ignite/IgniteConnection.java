@@ -94,7 +94,13 @@ final class IgniteConnection implements AutoCloseable {
     views.clear();
   }
 
-  /** Runs work in a transaction, and rolls back unless the work has committed. */
+  /**
+   * Runs work in a transaction, and rolls back unless the work has committed.
+   *
+   * <p>Work that locks rows which others write must begin with a write request. Ignite 3.1 forgets
+   * a transaction without writes as soon as it ends, so a read that arrives later, as after a
+   * timeout, takes a lock that is never released (source: {@code TxManagerImpl.prepareFinish}).
+   */
   <T> T inTransaction(TransactionOptions options, Function<Transaction, T> work) {
     routeRepair.run();
     Transaction transaction = client.transactions().begin(options);

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.apache.ignite.table.Tuple;
+import org.apache.ignite.tx.Transaction;
 import org.apache.ignite.tx.TransactionOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ final class LockingQueries {
   }
 
   /** Returns the rows, or empty if the caller must use a read-only query. */
-  Optional<List<Tuple>> tryQuery(IgniteTable table, String sql, Object[] arguments) {
+  Optional<List<Tuple>> tryQuery(String store, IgniteTable table, String sql, Object[] arguments) {
     TimeSource time = TimeSource.system();
     Lock lock = Objects.requireNonNull(locks.get(table)).readLock();
     if (time.steadyMs() < skippedUntilMs.getOrDefault(sql, Long.MIN_VALUE) || !tryLock(lock)) {
@@ -66,6 +67,7 @@ final class LockingQueries {
           connection.inTransaction(
               new TransactionOptions().timeoutMillis(StoreSession.BASE_TIMEOUT_MS),
               transaction -> {
+                markAsWriting(transaction, store);
                 List<Tuple> rows = connection.query(transaction, TIMEOUT_MS, sql, arguments);
                 IgniteFailures.await(transaction::commitAsync);
                 return Optional.of(rows);
@@ -78,6 +80,17 @@ final class LockingQueries {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Deletes the queue id 0, which is never used; see {@link IgniteConnection#inTransaction}. */
+  private void markAsWriting(Transaction transaction, String store) {
+    boolean _ =
+        IgniteFailures.await(
+            TIMEOUT_MS,
+            () ->
+                connection
+                    .view(IgniteTable.MQ_QUEUE)
+                    .deleteAsync(transaction, IgniteTable.MQ_QUEUE.key(store, 0)));
   }
 
   /** Runs a commit after the current queries of its tables, and before the next ones. */

@@ -107,7 +107,7 @@ final class StoreReader {
     checkOpen();
     Object[] all = Stream.concat(Stream.of(store), Stream.of(arguments)).toArray();
     return Optional.ofNullable(locking)
-        .flatMap(queries -> queries.tryQuery(table, sql, all))
+        .flatMap(queries -> queries.tryQuery(store, table, sql, all))
         .orElseGet(() ->
             read(
                 () -> connection.query(snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, sql, all)));

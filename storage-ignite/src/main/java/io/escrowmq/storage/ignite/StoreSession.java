@@ -164,11 +164,13 @@ final class StoreSession {
         BASE_TIMEOUT_MS,
         transaction -> {
           RecordView<Tuple> view = connection.view(MQ_STORE);
+          // Only takes the lock: see IgniteConnection.inTransaction.
+          Tuple placeholder = committed.toTuple(reader.store());
           StoreRow next =
               change.apply(
                   StoreRow.of(
                       IgniteFailures.await(
-                          () -> view.getAsync(transaction, MQ_STORE.key(reader.store())))));
+                          () -> view.getAndUpsertAsync(transaction, placeholder))));
           IgniteFailures.await(() -> view.upsertAsync(transaction, next.toTuple(reader.store())));
           return next;
         });
