@@ -67,7 +67,7 @@ final class LockingQueries {
           connection.inTransaction(
               new TransactionOptions().timeoutMillis(StoreSession.BASE_TIMEOUT_MS),
               transaction -> {
-                markAsWriting(transaction, store);
+                pinCommitPartition(transaction, store);
                 List<Tuple> rows = connection.query(transaction, TIMEOUT_MS, sql, arguments);
                 IgniteFailures.await(transaction::commitAsync);
                 return Optional.of(rows);
@@ -82,8 +82,12 @@ final class LockingQueries {
     }
   }
 
-  /** Deletes the queue id 0, which is never used; see {@link IgniteConnection#inTransaction}. */
-  private void markAsWriting(Transaction transaction, String store) {
+  /**
+   * Makes the store's partition record the outcome, by deleting the unused queue id 0. A query
+   * would choose a random partition (source: {@code ExecutionServiceImpl.enlistPartitions}), and
+   * keep its locks if that partition's node has failed.
+   */
+  private void pinCommitPartition(Transaction transaction, String store) {
     boolean _ =
         IgniteFailures.await(
             TIMEOUT_MS,
