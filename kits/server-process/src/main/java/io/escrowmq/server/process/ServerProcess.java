@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -89,7 +90,8 @@ public final class ServerProcess implements AutoCloseable {
    */
   private Ports freePorts() {
     boolean cluster = settings.stream().anyMatch(it -> it.startsWith("--escrowmq.cluster."));
-    return new Ports(freePort(), cluster ? 0 : freePort(), cluster ? 0 : freePort(), freePort());
+    int[] free = IntStream.generate(ServerProcess::freePort).distinct().limit(4).toArray();
+    return new Ports(free[0], cluster ? 0 : free[1], cluster ? 0 : free[2], free[3]);
   }
 
   /**
