@@ -5,8 +5,10 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +132,13 @@ public final class Transaction {
     String description = describeAdding();
     long deadline = transactions.deadline();
     List<PublishedRoute.TargetQueue> targetQueues = new ArrayList<>();
-    messages.forEach(message -> targetQueues.add(selectQueue(message, description, deadline)));
+    // The route of a topic that does not exist yet is not cached, and costs a request.
+    Map<String, PublishedRoute> routes = new HashMap<>();
+    for (Outgoing message : messages) {
+      PublishedRoute route =
+          routes.computeIfAbsent(message.topic(), topic -> routeOf(topic, deadline));
+      targetQueues.add(selectQueue(message, route));
+    }
     // Only a request with the key can be ordered.
     String id = transactions.isOrdered() ? null : confirmedId();
     for (int i = 0; i < messages.size(); i++) {
@@ -160,6 +168,12 @@ public final class Transaction {
     }
   }
 
+  private PublishedRoute routeOf(String topic, long deadline) {
+    return ClientFutures.await(
+        transactions.clientContext().topicRouteCache().forSending(topic, deadline),
+        this::describeAdding);
+  }
+
   /** Returns the transaction's id, or null if the broker has not confirmed any message. */
   private @Nullable String confirmedId() {
     for (CompletableFuture<InboundFrame> hold : holds) {
@@ -175,12 +189,7 @@ public final class Transaction {
    * ordering key, or else the transaction key, determines the broker, so a transaction that is
    * repeated after a crash reaches the same broker.
    */
-  private PublishedRoute.TargetQueue selectQueue(
-      Outgoing message, String description, long deadline) {
-    PublishedRoute route =
-        ClientFutures.await(
-            transactions.clientContext().topicRouteCache().forSending(message.topic(), deadline),
-            () -> description);
+  private PublishedRoute.TargetQueue selectQueue(Outgoing message, PublishedRoute route) {
     Optional<PublishedRoute.TargetQueue> ordered = message.selectQueue(route);
     ServerChannel holder =
         broker != null

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ScriptedServer implements AutoCloseable {
 
+  /** The test itself responds to route lookups of this topic. */
+  static final String SCRIPTED_TOPIC = "scripted-route";
+
   private static final long AWAIT_TIMEOUT_SECONDS = 30;
 
   private final ServerSocket port;
@@ -185,6 +188,8 @@ final class ScriptedServer implements AutoCloseable {
     if (code != ProtocolCodes.ROUTE
         && code != ProtocolCodes.HEARTBEAT
         && code != ProtocolCodes.UNREGISTER) {
+      asked.add(request);
+    } else if (SCRIPTED_TOPIC.equals(request.frame().fields().get("topic"))) {
       asked.add(request);
     } else if (silent) {
       ignored.release();

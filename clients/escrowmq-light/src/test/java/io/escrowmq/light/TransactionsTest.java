@@ -59,6 +59,20 @@ final class TransactionsTest {
   }
 
   @Test
+  void messagesToANewTopicShareOneRouteLookup() throws Exception {
+    Outgoing message = Outgoing.to(ScriptedServer.SCRIPTED_TOPIC, "1").orderedBy("ann");
+    Future<?> added =
+        CompletableFuture.runAsync(
+            () -> transactions.begin("t").sendAll(List.of(message, message)));
+
+    server.next(ProtocolCodes.ROUTE).answer(ProtocolCodes.NO_TOPIC);
+    confirmHold();
+    confirmHold();
+
+    assertThat(added).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
   void aRefusedHoldPreventsTheCommit() throws Exception {
     Transaction transaction = transactions.begin("t");
     transaction.sendAllAsync(List.of(BALANCE));
