@@ -67,8 +67,6 @@ final class IgniteNode {
           raft.disruptor { stripes = 2, logManagerStripes = 1 }
           storage.profiles.default { engine = aipersist, sizeBytes = 536870912 }
           storage.engines.aipersist.checkpoint { checkpointThreads = 1, compactionThreads = 1 }
-          # A killed node replays its Raft log from the last checkpoint; the default is three minutes.
-          storage.engines.aipersist.checkpoint.intervalMillis = 20000
           sql { execution.threadCount = 2, planner.threadCount = 2 }
           failureHandler.dumpThreadsOnFailure = false
           %s
