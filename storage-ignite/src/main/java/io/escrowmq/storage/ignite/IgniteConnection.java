@@ -100,6 +100,8 @@ final class IgniteConnection implements AutoCloseable {
    * <p>Work that locks rows which others write must begin with a write request. Ignite 3.1 forgets
    * a transaction without writes as soon as it ends, so a read that arrives later, as after a
    * timeout, takes a lock that is never released (source: {@code TxManagerImpl.prepareFinish}).
+   *
+   * <p>Work must not write a row twice, because Ignite replicates its requests concurrently.
    */
   <T> T inTransaction(TransactionOptions options, Function<Transaction, T> work) {
     routeRepair.run();

@@ -164,13 +164,14 @@ final class StoreSession {
         BASE_TIMEOUT_MS,
         transaction -> {
           RecordView<Tuple> view = connection.view(MQ_STORE);
-          // Only takes the lock: see IgniteConnection.inTransaction.
-          Tuple placeholder = committed.toTuple(reader.store());
+          // A write request that matches no row: see IgniteConnection.inTransaction.
+          Tuple absent = committed.ownedBy(id, -1).toTuple(reader.store());
+          boolean _ = IgniteFailures.await(() -> view.deleteExactAsync(transaction, absent));
           StoreRow next =
               change.apply(
                   StoreRow.of(
                       IgniteFailures.await(
-                          () -> view.getAndUpsertAsync(transaction, placeholder))));
+                          () -> view.getAsync(transaction, MQ_STORE.key(reader.store())))));
           IgniteFailures.await(() -> view.upsertAsync(transaction, next.toTuple(reader.store())));
           return next;
         });
