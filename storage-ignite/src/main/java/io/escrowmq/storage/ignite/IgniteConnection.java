@@ -1,5 +1,6 @@
 package io.escrowmq.storage.ignite;
 
+import java.util.concurrent.CompletableFuture;
 import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,11 +98,13 @@ final class IgniteConnection implements AutoCloseable {
   /**
    * Runs work in a transaction, and rolls back unless the work has committed.
    *
-   * <p>Work that locks rows which others write must begin with a write request. Ignite 3.1 forgets
+   * <p>A read-write transaction must begin with a write request. Ignite 3.1 forgets
    * a transaction without writes as soon as it ends, so a read that arrives later, as after a
    * timeout, takes a lock that is never released (source: {@code TxManagerImpl.prepareFinish}).
    *
-   * <p>Work must not write a row twice, because Ignite replicates its requests concurrently.
+   * <p>Work must not write a row twice, because Ignite replicates its requests concurrently. A
+   * replica halts if the second write meets the write intent of an aborted transaction (source:
+   * {@code StorageUpdateHandler.performAddWriteWithCleanup}).
    */
   <T> T inTransaction(TransactionOptions options, Function<Transaction, T> work) {
     routeRepair.run();
@@ -116,6 +119,11 @@ final class IgniteConnection implements AutoCloseable {
             var _ = transaction.rollbackAsync();
           });
     }
+  }
+
+  /** Sends a write request to the store's partition, which deletes the unused queue id 0. */
+  CompletableFuture<Boolean> emptyWrite(@Nullable Transaction transaction, String store) {
+    return view(IgniteTable.MQ_QUEUE).deleteAsync(transaction, IgniteTable.MQ_QUEUE.key(store, 0));
   }
 
   /** Runs a query. Without a transaction, the query reads a snapshot and takes no locks. */

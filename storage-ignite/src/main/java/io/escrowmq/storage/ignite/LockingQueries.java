@@ -83,18 +83,12 @@ final class LockingQueries {
   }
 
   /**
-   * Makes the store's partition record the outcome, by deleting the unused queue id 0. A query
-   * would choose a random partition (source: {@code ExecutionServiceImpl.enlistPartitions}), and
-   * keep its locks if that partition's node has failed.
+   * Makes the store's partition record the outcome. A query would choose a random partition
+   * (source: {@code ExecutionServiceImpl.enlistPartitions}), and keep its locks if that partition's
+   * node has failed.
    */
   private void pinCommitPartition(Transaction transaction, String store) {
-    boolean _ =
-        IgniteFailures.await(
-            TIMEOUT_MS,
-            () ->
-                connection
-                    .view(IgniteTable.MQ_QUEUE)
-                    .deleteAsync(transaction, IgniteTable.MQ_QUEUE.key(store, 0)));
+    boolean _ = IgniteFailures.await(TIMEOUT_MS, () -> connection.emptyWrite(transaction, store));
   }
 
   /** Runs a commit after the current queries of its tables, and before the next ones. */

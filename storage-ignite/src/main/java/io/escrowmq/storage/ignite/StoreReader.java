@@ -1,7 +1,5 @@
 package io.escrowmq.storage.ignite;
 
-import static io.escrowmq.storage.ignite.IgniteTable.MQ_QUEUE;
-
 import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.List;
@@ -141,21 +139,11 @@ final class StoreReader {
   }
 
   /**
-   * Makes all completed commits of other clients visible. Committing a read-write transaction
-   * advances the observable timestamp to the clock of the store's primary replica. The transaction
-   * locks only the queue id 0, which is never used.
+   * Makes all completed commits of other clients visible. A write request advances the observable
+   * timestamp to the clock of the store's primary replica, even if the request changes no row.
    */
   void catchUp() {
-    boolean _ =
-        read(() ->
-            connection.inTransaction(
-                new TransactionOptions(),
-                transaction -> {
-                  boolean found =
-                      connection.view(MQ_QUEUE).contains(transaction, MQ_QUEUE.key(store, 0));
-                  transaction.commit();
-                  return found;
-                }));
+    boolean _ = read(() -> IgniteFailures.await(() -> connection.emptyWrite(null, store)));
   }
 
   void checkOpen() {
