@@ -35,6 +35,7 @@ import org.apache.ignite.table.Tuple;
 final class IgniteRetention {
 
   private static final int PAGE_ROWS = 500;
+  private static final int PAGES_PER_PASS = 8;
 
   private final StoreReader reader;
   private final StoreCaches caches;
@@ -73,26 +74,39 @@ final class IgniteRetention {
   }
 
   synchronized void retain() {
+    boolean more = true;
+    while (more) {
+      more = runPass();
+    }
+  }
+
+  /**
+   * Deletes a few pages of each table, so that a backlog of messages delays neither the other tables
+   * nor the report of losses. Returns whether there may be more.
+   */
+  private boolean runPass() {
     clock.persist();
     caches.decisions().expireBefore(clock.storedBefore(settings.decisionRetention()));
     long expiredBeforeMs = clock.storedBefore(settings.retention().maxAge());
     Map<QueueId, QueueBounds> deleted = new HashMap<>();
     try {
-      repeat(this::deleteTrimmed);
-      repeat(() -> deleteExpired(expiredBeforeMs, deleted));
-      repeat(this::deletePositionBlocks);
-      repeat(this::deleteDecisions);
+      // Trimmed messages count towards the size limit until they are deleted.
+      boolean more = repeat(this::deleteTrimmed) || repeat(() -> deleteExpired(expiredBeforeMs, deleted));
+      more |= repeat(this::deletePositionBlocks);
+      more |= repeat(this::deleteDecisions);
+      return more;
     } finally {
       queueReaders.forgotten(deleted);
     }
   }
 
-  /** Deletes pages for as long as there may be more. */
-  private static void repeat(BooleanSupplier page) {
+  /** Deletes the pages of one pass, and returns whether there may be more. */
+  private static boolean repeat(BooleanSupplier page) {
     boolean more = true;
-    while (more) {
+    for (int pages = 0; more && pages < PAGES_PER_PASS; pages++) {
       more = page.getAsBoolean();
     }
+    return more;
   }
 
   private boolean deleteTrimmed() {

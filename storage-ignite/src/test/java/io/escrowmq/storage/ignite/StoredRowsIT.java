@@ -1,5 +1,10 @@
 package io.escrowmq.storage.ignite;
 
+import static io.escrowmq.storage.ignite.IgniteTable.MQ_DECISION;
+import java.util.ArrayList;
+import java.util.List;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.QueueId;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD_COUNT;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
@@ -127,6 +132,38 @@ class StoredRowsIT {
     try (Storage storage = store.open()) {
       assertThat(storage.log().bounds(QUEUE)).isEqualTo(new QueueBounds(1_202, 1_202));
     }
+  }
+
+  @Test
+  void aBacklogOfExpiredMessagesDelaysNeitherLossReportsNorTheDeletionOfDecisions() {
+    Mutation append = new Mutation.Append(QUEUE, new MessageBuilder().queue(QUEUE).build());
+    List<QueueBounds> reported = new ArrayList<>();
+    try (Storage storage = fill(store);
+        IgniteConnection admin = new IgniteConnection(store.options())) {
+      StoreReader reader = new StoreReader(admin, store.options().store());
+      String decided = new HoldId(-1, 1).toString();
+      assertThat(reader.get(MQ_DECISION, decided)).isPresent();
+      write(storage, Collections.nCopies(4_050, append).toArray(Mutation[]::new));
+      QueueReaders readers =
+          new QueueReaders() {
+            @Override
+            public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+              return Map.of();
+            }
+
+            @Override
+            public void forgotten(Map<QueueId, QueueBounds> messages) {
+              assertThat(reader.get(MQ_DECISION, decided)).isEmpty();
+              reported.add(messages.get(QUEUE));
+            }
+          };
+      time.advance(Duration.ofDays(8));
+      try (var _ = storage.maintenance().readBy(readers)) {
+        storage.maintenance().retain();
+      }
+    }
+
+    assertThat(reported).containsExactly(new QueueBounds(1, 4_001), new QueueBounds(4_001, 4_052));
   }
 
   @Test
