@@ -46,6 +46,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The version that Ignite's client brings. -->
+      <groupId>org.msgpack</groupId>
+      <artifactId>msgpack-core</artifactId>
+      <version>0.8.24</version>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

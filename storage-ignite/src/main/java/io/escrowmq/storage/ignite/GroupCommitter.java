@@ -80,7 +80,9 @@ final class GroupCommitter {
       session.commit(group.overlay.counters, headsPosition, group.changes);
     } catch (StorageException e) {
       resolve(closing);
-      if (session.committed().counters().lastGroup != group.overlay.counters.lastGroup) {
+      if (session.isInDoubt()
+          || session.foreign().isPresent()
+          || session.committed().counters().lastGroup != group.overlay.counters.lastGroup) {
         throw e;
       }
       LOG.info(
@@ -101,6 +103,9 @@ final class GroupCommitter {
       } catch (StorageException e) {
         if (session.foreign().isPresent() || closing.getAsBoolean()) {
           return;
+        }
+        if (Integer.bitCount(attempt) == 1) {
+          LOG.warn("attempt {} to complete the last commit failed: {}", attempt, e.getMessage());
         }
         IgniteFailures.backOff(attempt);
       }

@@ -85,7 +85,7 @@ final class IgniteCluster implements AutoCloseable {
     return IgniteFailures.retry(
         IgniteConnection.START_TIMEOUT,
         () -> {
-          IgniteSchema.checkZone(connection, options);
+          IgniteSchema.checkAndMigrate(connection, options);
           return found;
         });
   }

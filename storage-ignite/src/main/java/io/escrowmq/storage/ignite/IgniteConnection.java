@@ -1,11 +1,11 @@
 package io.escrowmq.storage.ignite;
 
-import java.util.concurrent.CompletableFuture;
 import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -62,6 +62,7 @@ final class IgniteConnection implements AutoCloseable {
               .build());
     }
     this.schema = '"' + options.schema() + '"';
+    NodeRouteRepair.disableDirectMapping();
     this.client = IgniteFailures.translate(builder::build);
     this.routeRepair = new NodeRouteRepair(client);
   }
@@ -88,19 +89,11 @@ final class IgniteConnection implements AutoCloseable {
   }
 
   /**
-   * Makes the client look up the primary replicas again. Ignite 3.1 caches them for each table
-   * object, and an outdated entry fails every transaction that writes this table after another.
-   */
-  void invalidateRoutes() {
-    views.clear();
-  }
-
-  /**
    * Runs work in a transaction, and rolls back unless the work has committed.
    *
-   * <p>A read-write transaction must begin with a write request. Ignite 3.1 forgets
-   * a transaction without writes as soon as it ends, so a read that arrives later, as after a
-   * timeout, takes a lock that is never released (source: {@code TxManagerImpl.prepareFinish}).
+   * <p>A read-write transaction must begin with a write request. Ignite 3.1 forgets a transaction
+   * without writes as soon as it ends, so a read that arrives later, as after a timeout, takes a
+   * lock that is never released (source: {@code TxManagerImpl.prepareFinish}).
    *
    * <p>Work must not write a row twice, because Ignite replicates its requests concurrently. A
    * replica halts if the second write meets the write intent of an aborted transaction (source:
@@ -113,11 +106,7 @@ final class IgniteConnection implements AutoCloseable {
       return work.apply(transaction);
     } finally {
       // If the rollback fails, Ignite ends the transaction with its connection or at its timeout.
-      // The call blocks forever if a failed request has leaked the transaction's lock.
-      Thread _ =
-          Thread.startVirtualThread(() -> {
-            var _ = transaction.rollbackAsync();
-          });
+      var _ = transaction.rollbackAsync();
     }
   }
 

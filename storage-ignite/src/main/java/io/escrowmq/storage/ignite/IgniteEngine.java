@@ -94,7 +94,14 @@ final class IgniteEngine implements AutoCloseable {
         new IgniteMaintenance(
             cluster,
             health,
-            new IgniteRetention(reader, caches, jobs, health, settings, clock),
+            new IgniteRetention(
+                reader,
+                caches,
+                jobs,
+                health,
+                settings,
+                clock,
+                new RedoLog(cluster.connection(), options.store())),
             new IgniteLog(reader, caches.withoutTail(), receipts, health::health),
             () -> StoreStatistics.of(health.counters(), caches.heads(), caches.tail(), jobs),
             stalls);

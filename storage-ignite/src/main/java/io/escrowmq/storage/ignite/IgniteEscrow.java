@@ -124,7 +124,7 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
         .query(
             MQ_DECISION,
             "select /*+ force_index(mq_decision_order) */ * from mq_decision where store = ?"
-                + " and hold_id > ? and decided_ms >= ? order by store, hold_id limit ?",
+                + " and hold_id > ? and decided_ms >= ? and state > 0 order by store, hold_id limit ?",
             cursor(after),
             caches.decisions().sinceMs(),
             limit)

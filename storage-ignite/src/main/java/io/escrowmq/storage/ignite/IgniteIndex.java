@@ -6,6 +6,7 @@ import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
 import io.escrowmq.database.store.HashedIndex;
 import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.ignite.table.Tuple;
 
@@ -13,7 +14,7 @@ import org.apache.ignite.table.Tuple;
 record IgniteIndex(StoreReader reader, StoreCaches caches) implements HashedIndex {
 
   private static final String FIND =
-      "select /*+ force_index(%1$s) */ queue_id, queue_offset from %2$s where store = ? and %3$s = ?"
+      "select /*+ force_index(%1$s) */ queue_id, queue_offset, store_position from %2$s where store = ? and %3$s = ?"
           + " and store_position < ? and store_ms between ? and ?"
           + " order by store, %3$s, store_position desc limit ?";
   private static final String BY_KEY =
@@ -28,41 +29,44 @@ record IgniteIndex(StoreReader reader, StoreCaches caches) implements HashedInde
 
   @Override
   public List<Message> page(Query query, long hash, long below, int limit) {
-    List<Tuple> keys = keys(reader, query, hash, below, limit);
-    List<Message> messages = messages(reader, keys);
-    // A deletion between the two reads must not shorten the page, which would end the search.
-    return messages.size() == keys.size()
-        ? messages
-        : reader.inSnapshot(
-            snapshot -> messages(snapshot, keys(snapshot, query, hash, below, limit)));
+    // A key without a readable message must not shorten the page, which would end the search.
+    List<Message> messages = new ArrayList<>();
+    List<Tuple> found = locate(query, hash, below, limit);
+    while (true) {
+      messages.addAll(read(found));
+      if (found.size() < limit || messages.size() >= limit) {
+        return messages.stream().limit(limit).toList();
+      }
+      found = locate(query, hash, found.getLast().longValue("store_position"), limit);
+    }
   }
 
-  private static List<Tuple> keys(
-      StoreReader source, Query query, long hash, long below, int limit) {
-    List<Tuple> rows =
-        switch (query.field()) {
-          case KEY ->
-              source.query(
-                  MQ_MESSAGE_KEY, BY_KEY, hash, below, query.fromMs(), query.toMs(), limit);
-          case UNIQUE_ID ->
-              source.query(
-                  MQ_MESSAGE,
-                  BY_UNIQUE_ID,
-                  MessageColumns.uniqueHash(query.topic(), query.value()),
-                  below,
-                  query.fromMs(),
-                  query.toMs(),
-                  limit);
-        };
-    return rows.stream()
-        .map(row -> MQ_MESSAGE.key(source.store(), row.intValue(0), row.longValue(1)))
-        .toList();
+  private List<Tuple> locate(Query query, long hash, long below, int limit) {
+    return switch (query.field()) {
+      case KEY ->
+          reader.query(MQ_MESSAGE_KEY, BY_KEY, hash, below, query.fromMs(), query.toMs(), limit);
+      case UNIQUE_ID ->
+          reader.query(
+              MQ_MESSAGE,
+              BY_UNIQUE_ID,
+              MessageColumns.uniqueHash(query.topic(), query.value()),
+              below,
+              query.fromMs(),
+              query.toMs(),
+              limit);
+    };
   }
 
-  private List<Message> messages(StoreReader source, List<Tuple> keys) {
-    return source.getAll(MQ_MESSAGE, keys).stream()
+  /** Omits deleted messages, and those of a queue that the current group is creating. */
+  private List<Message> read(List<Tuple> locations) {
+    List<Tuple> keys =
+        locations.stream()
+            .filter(row -> caches.heads().name(row.intValue(0)).isPresent())
+            .map(row -> MQ_MESSAGE.key(reader.store(), row.intValue(0), row.longValue(1)))
+            .toList();
+    return reader.getAll(MQ_MESSAGE, keys).stream()
         .flatMap(
-            row -> MessageColumns.readVisible(source, row, caches.queueOf(source, row)).stream())
+            row -> MessageColumns.readVisible(reader, row, caches.queueOf(reader, row)).stream())
         .toList();
   }
 }

@@ -37,12 +37,16 @@ final class IgniteRetention {
   private static final int PAGE_ROWS = 500;
   private static final int PAGES_PER_PASS = 8;
 
+  /** Limits the key rows of a deletion, because the properties can list thousands of keys. */
+  private static final int MAX_PROPERTY_CHARS = 256 * 1024;
+
   private final StoreReader reader;
   private final StoreCaches caches;
   private final JobQueue jobs;
   private final StoreHealthTracker health;
   private final StorageSettings settings;
   private final RetentionClock clock;
+  private final RedoLog redoLog;
   private final ToldReaders queueReaders = new ToldReaders();
 
   // Scans start here, because Ignite's indexes keep deleted rows until its low watermark passes.
@@ -55,7 +59,9 @@ final class IgniteRetention {
       JobQueue jobs,
       StoreHealthTracker health,
       StorageSettings settings,
-      RetentionClock clock) {
+      RetentionClock clock,
+      RedoLog redoLog) {
+    this.redoLog = redoLog;
     this.reader = reader;
     this.caches = caches;
     this.jobs = jobs;
@@ -78,11 +84,12 @@ final class IgniteRetention {
     while (more) {
       more = runPass();
     }
+    redoLog.sweep(health.counters().lastGroup);
   }
 
   /**
-   * Deletes a few pages of each table, so that a backlog of messages delays neither the other tables
-   * nor the report of losses. Returns whether there may be more.
+   * Deletes a few pages of each table, so that a backlog of messages delays neither the other
+   * tables nor the report of losses. Returns whether there may be more.
    */
   private boolean runPass() {
     clock.persist();
@@ -91,7 +98,9 @@ final class IgniteRetention {
     Map<QueueId, QueueBounds> deleted = new HashMap<>();
     try {
       // Trimmed messages count towards the size limit until they are deleted.
-      boolean more = repeat(this::deleteTrimmed) || repeat(() -> deleteExpired(expiredBeforeMs, deleted));
+      boolean more =
+          repeat(() ->
+              deleteTrimmed() == TrimProgress.MORE || deleteExpired(expiredBeforeMs, deleted));
       more |= repeat(this::deletePositionBlocks);
       more |= repeat(this::deleteDecisions);
       return more;
@@ -109,7 +118,13 @@ final class IgniteRetention {
     return more;
   }
 
-  private boolean deleteTrimmed() {
+  private enum TrimProgress {
+    NO_TRIMS,
+    FINISHED,
+    MORE
+  }
+
+  private TrimProgress deleteTrimmed() {
     List<Tuple> keys = new ArrayList<>();
     List<Consumer<RowChanges>> progress = new ArrayList<>();
     Iterator<Tuple> ranges =
@@ -132,22 +147,50 @@ final class IgniteRetention {
               : changes -> changes.upsert(MQ_TRIM, queueId, end).set("first_offset", next));
     }
     if (!keys.isEmpty()) {
-      List<Tuple> rows = reader.getAll(MQ_MESSAGE, keys);
+      List<Tuple> found = reader.getAll(MQ_MESSAGE, keys);
+      List<Tuple> rows = limitKeys(found);
+      boolean partial = rows.size() < found.size();
       var _ =
           commit(group -> {
             rows.forEach(row -> deleteMessage(group, row));
-            progress.forEach(step -> step.accept(group.changes()));
+            if (!partial) {
+              progress.forEach(step -> step.accept(group.changes()));
+            }
           });
+      return partial || keys.size() == PAGE_ROWS ? TrimProgress.MORE : TrimProgress.FINISHED;
     }
-    return keys.size() == PAGE_ROWS;
+    return TrimProgress.NO_TRIMS;
+  }
+
+  /** Returns as many of the first messages as one group may delete. */
+  private static List<Tuple> limitKeys(List<Tuple> messages) {
+    int count = 0;
+    for (int chars = 0; count < messages.size() && chars < MAX_PROPERTY_CHARS; count++) {
+      chars += messages.get(count).stringValue("properties").length();
+    }
+    return messages.subList(0, count);
   }
 
   private boolean deleteExpired(long expiredBeforeMs, Map<QueueId, QueueBounds> deleted) {
-    List<Tuple> expired = oldest(expiredBeforeMs);
+    List<Tuple> page = firstMessages(PAGE_ROWS);
+    List<Tuple> oldest = limitKeys(page);
+    List<Tuple> invisible =
+        oldest.stream()
+            .filter(row ->
+                row.longValue("queue_offset")
+                    < caches.heads().bounds(caches.queueOf(reader, row)).min())
+            .toList();
+    if (!invisible.isEmpty()) {
+      // Without a trim, these are deleted rows that a former owner's late request has restored.
+      if (deleteTrimmed() == TrimProgress.NO_TRIMS) {
+        var _ = commit(group -> invisible.forEach(row -> deleteRows(group.changes(), row)));
+      }
+      return true;
+    }
+    List<Tuple> expired = expired(oldest, expiredBeforeMs);
     Map<QueueId, Long> planned = new HashMap<>();
     expired.forEach(
         row -> planned.put(caches.queueOf(reader, row), row.longValue("queue_offset") + 1));
-    planned.entrySet().removeIf(end -> end.getValue() <= caches.heads().bounds(end.getKey()).min());
     Map<QueueId, Long> permitted =
         queueReaders.deletableBelow(planned, new IgniteTables(reader, false));
     List<Tuple> rows =
@@ -167,14 +210,16 @@ final class IgniteRetention {
           (first, next) -> new QueueBounds(first.min(), next.max()));
     }
     deletedUpToPosition = rows.getLast().longValue("store_position");
-    return rows.size() == PAGE_ROWS;
+    return rows.size() == oldest.size()
+        && (oldest.size() < page.size() || page.size() == PAGE_ROWS);
   }
 
-  /** Returns the next page of messages that are too old, or that exceed the size limit. */
-  private List<Tuple> oldest(long expiredBeforeMs) {
-    long excessBytes = health.counters().visibleBytes - settings.retention().maxBytes();
+  /** Returns the messages that are too old, or that exceed the size limit. */
+  private List<Tuple> expired(List<Tuple> page, long expiredBeforeMs) {
+    long excessBytes =
+        Math.max(0, health.counters().visibleBytes) - settings.retention().maxBytes();
     List<Tuple> expired = new ArrayList<>();
-    for (Tuple row : firstMessages(PAGE_ROWS)) {
+    for (Tuple row : page) {
       if (row.longValue("store_ms") >= expiredBeforeMs && excessBytes <= 0) {
         break;
       }
@@ -184,13 +229,16 @@ final class IgniteRetention {
     return expired;
   }
 
+  /** Omits the current group, whose rows can be incomplete. */
   private List<Tuple> firstMessages(int limit) {
     return reader.query(
         MQ_MESSAGE,
         "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position,"
             + " store_ms, size_bytes, unique_hash, properties, body_id from mq_message"
-            + " where store = ? and store_position > ? order by store, store_position limit ?",
+            + " where store = ? and store_position > ? and store_position <= ?"
+            + " order by store, store_position limit ?",
         deletedUpToPosition,
+        health.counters().lastPosition,
         limit);
   }
 
@@ -200,11 +248,15 @@ final class IgniteRetention {
     head.min = Math.max(head.min, offset + 1);
     group.overlay().counters.visibleMessages--;
     group.overlay().counters.visibleBytes -= row.intValue("size_bytes");
-    group.changes().delete(MQ_MESSAGE, head.id, offset);
-    MessageColumns.deleteBody(row, group.changes());
-    for (Long hash : MessageColumns.hashes(row, head.queue)) {
+    deleteRows(group.changes(), row);
+  }
+
+  private void deleteRows(RowChanges changes, Tuple row) {
+    changes.delete(MQ_MESSAGE, row.intValue("queue_id"), row.longValue("queue_offset"));
+    MessageColumns.deleteBody(row, changes);
+    for (Long hash : MessageColumns.hashes(row, caches.queueOf(reader, row))) {
       if (!hash.equals(row.value("unique_hash"))) {
-        group.changes().delete(MQ_MESSAGE_KEY, hash, row.longValue("store_position"));
+        changes.delete(MQ_MESSAGE_KEY, hash, row.longValue("store_position"));
       }
     }
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import org.apache.ignite.table.Tuple;
 
@@ -13,7 +14,8 @@ final class IgniteSchema {
 
   private static final String ZONE =
       "select z.zone_name, z.zone_replicas, z.zone_partitions, z.zone_consistency_mode,"
-          + " t.storage_profile from system.tables t join system.zones z on z.zone_id = t.zone_id"
+          + " t.storage_profile, c.column_name from system.tables t join system.zones z on z.zone_id = t.zone_id"
+          + " left join system.table_columns c on c.table_id = t.table_id and c.column_name = 'REDO_ID'"
           + " where t.schema_name = ? and t.table_name = 'MQ_STORE'";
 
   private IgniteSchema() {}
@@ -34,9 +36,24 @@ final class IgniteSchema {
 
   /** Throws if the zone of the tables is weaker than configured, or differs from the settings. */
   static void checkZone(IgniteConnection connection, IgniteOptions options) {
-    connection
-        .query(null, IgniteConnection.OPERATION_TIMEOUT_MS, ZONE, options.schema())
-        .forEach(row -> checkZone(row, options.zone()));
+    var _ = readChecked(connection, options);
+  }
+
+  /** Like {@link #checkZone}, and migrates the tables of format 1. */
+  static void checkAndMigrate(IgniteConnection connection, IgniteOptions options) {
+    if (readChecked(connection, options).stream()
+        .anyMatch(row -> row.value("column_name") == null)) {
+      connection.executeScript(script(options));
+      connection.executeScript(
+          "alter table \"%s\".mq_store add column redo_id varchar".formatted(options.schema()));
+    }
+  }
+
+  private static List<Tuple> readChecked(IgniteConnection connection, IgniteOptions options) {
+    List<Tuple> rows =
+        connection.query(null, IgniteConnection.OPERATION_TIMEOUT_MS, ZONE, options.schema());
+    rows.forEach(row -> checkZone(row, options.zone()));
+    return rows;
   }
 
   private static void checkZone(Tuple row, IgniteOptions.Zone wanted) {

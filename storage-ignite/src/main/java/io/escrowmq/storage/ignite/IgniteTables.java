@@ -21,7 +21,8 @@ import org.apache.ignite.table.Tuple;
 record IgniteTables(StoreReader reader, boolean foreign) implements Tables {
 
   private static final String SELECT = "select /*+ force_index(mq_row_order) */ ";
-  private static final String ORDER = " order by store, table_name, row_key limit ?";
+  private static final String ORDER =
+      " and version > 0 order by store, table_name, row_key limit ?";
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Supplier;
 import org.apache.ignite.table.Tuple;
 import org.apache.ignite.tx.Transaction;
 import org.apache.ignite.tx.TransactionOptions;
@@ -92,7 +91,7 @@ final class LockingQueries {
   }
 
   /** Runs a commit after the current queries of its tables, and before the next ones. */
-  <T> T excluding(Set<IgniteTable> tables, Supplier<T> commit) {
+  void excluding(Set<IgniteTable> tables, Runnable commit) {
     List<Lock> held = new ArrayList<>();
     try {
       locks.forEach((table, lock) -> {
@@ -100,7 +99,7 @@ final class LockingQueries {
           held.add(lock.writeLock());
         }
       });
-      return commit.get();
+      commit.run();
     } finally {
       held.forEach(Lock::unlock);
     }

@@ -2,6 +2,7 @@ package io.escrowmq.storage.ignite;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +10,7 @@ import org.apache.ignite.client.IgniteClient;
 import org.apache.ignite.network.ClusterNode;
 
 /**
- * Restores the client's routes to restarted nodes. Thread-safe.
+ * Corrects how the client routes requests after the failure of a node. Thread-safe.
  *
  * <p>When a node returns with a new id, the client of Ignite 3.1 registers the connection under the
  * node's name, and then removes the old node's entry, which is the same entry (source: {@code
@@ -21,6 +22,9 @@ final class NodeRouteRepair {
 
   private static final String UNSUPPORTED =
       "Ignite's client has an unsupported version; use the jars that come with the plug-in";
+
+  /** The id of {@code ProtocolBitmaskFeature.TX_DIRECT_MAPPING} in the handshake. */
+  private static final int DIRECT_MAPPING_FEATURE = 2;
 
   private final List<?> holders;
   private final Map<String, Object> holdersByNodeName;
@@ -41,6 +45,23 @@ final class NodeRouteRepair {
     }
     openChannel.setAccessible(true);
     serverNode.setAccessible(true);
+  }
+
+  /**
+   * Makes new clients of this class loader send all requests of a transaction to its coordinator.
+   * Otherwise, an outdated route sends some tables' rows directly to another node, and the commit
+   * omits these tables (source: {@code ClientTransactionCommitRequest.merge}).
+   */
+  static synchronized void disableDirectMapping() {
+    try {
+      Field features =
+          Class.forName("org.apache.ignite.internal.client.TcpClientChannel")
+              .getDeclaredField("SUPPORTED_FEATURES");
+      features.setAccessible(true);
+      ((BitSet) Objects.requireNonNull(features.get(null))).clear(DIRECT_MAPPING_FEATURE);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(UNSUPPORTED, e);
+    }
   }
 
   /** Registers each open connection under the name of its node. Sends no request. */

@@ -7,6 +7,7 @@ import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.database.store.writing.GroupOverlay;
 import io.escrowmq.database.store.writing.GroupOverlay.Head;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class QueueRows {
     this.positions = positions;
   }
 
-  /** Reads the heads of all queues. */
+  /** Reads the heads of all queues, without the messages of a group that is still being applied. */
   Map<QueueId, QueueHead> load(StoreRow store) {
     unsaved.clear();
     positions.clear();
@@ -47,8 +48,9 @@ final class QueueRows {
         .query(
             MQ_MESSAGE,
             "select /*+ force_index(mq_message_position) */ queue_id, queue_offset, store_position"
-                + " from mq_message where store = ? and store_position > ?",
-            store.headsPosition())
+                + " from mq_message where store = ? and store_position > ? and store_position <= ?",
+            store.headsPosition(),
+            store.counters().lastPosition)
         .forEach(row -> {
           ends.merge(row.intValue(0), row.longValue(1) + 1, Math::max);
           positions.add(row.longValue(2), row.intValue(0), row.longValue(1));
@@ -65,6 +67,11 @@ final class QueueRows {
       if (ends.containsKey(id)) {
         unsaved.put(queue, head);
       }
+    }
+    if (heads.size() != store.counters().lastQueueId) {
+      throw new StorageException.Corrupt(
+          "mq_queue has only %s of the %s queues of the store %s"
+              .formatted(heads.size(), store.counters().lastQueueId, reader.store()));
     }
     return heads;
   }

@@ -1,26 +1,23 @@
 package io.escrowmq.storage.ignite;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.ignite.table.Tuple;
-import org.apache.ignite.tx.Transaction;
 
-/**
- * The rows that one transaction writes and deletes; no key may be in both sets. Not thread-safe.
- */
-final class RowChanges {
-
-  private final String store;
-  private final Map<IgniteTable, List<Tuple>> upserts = new EnumMap<>(IgniteTable.class);
-  private final Map<IgniteTable, List<Tuple>> deletes = new EnumMap<>(IgniteTable.class);
-  private int size;
+/** The rows that one group writes and deletes; no key may be in both sets. Not thread-safe. */
+record RowChanges(
+    String store,
+    SortedMap<IgniteTable, List<Tuple>> upserts,
+    SortedMap<IgniteTable, List<Tuple>> deletes) {
 
   RowChanges(String store) {
-    this.store = store;
+    this(store, new TreeMap<>(), new TreeMap<>());
   }
 
   /** Adds a row, whose other columns the caller sets. */
@@ -39,27 +36,14 @@ final class RowChanges {
   }
 
   int size() {
-    return size;
-  }
-
-  /**
-   * Sends one request at a time. If a request of Ignite 3.1 starts after another has failed the
-   * transaction, the client leaks a lock, and the rollback blocks forever (source: {@code
-   * ClientTransaction.enlistFuture}).
-   */
-  void send(IgniteConnection connection, Transaction transaction, long timeoutMs) {
-    upserts.forEach((table, rows) ->
-        IgniteFailures.await(
-            timeoutMs, () -> connection.view(table).upsertAllAsync(transaction, rows)));
-    deletes.forEach((table, keys) ->
-        IgniteFailures.await(
-            timeoutMs, () -> connection.view(table).deleteAllAsync(transaction, keys)));
+    return Stream.concat(upserts.values().stream(), deletes.values().stream())
+        .mapToInt(List::size)
+        .sum();
   }
 
   private Tuple add(Map<IgniteTable, List<Tuple>> rows, IgniteTable table, Object[] key) {
     Tuple row = table.key(store, key);
     rows.computeIfAbsent(table, _ -> new ArrayList<>()).add(row);
-    size++;
     return row;
   }
 }

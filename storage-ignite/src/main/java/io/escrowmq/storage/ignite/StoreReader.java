@@ -3,7 +3,6 @@ package io.escrowmq.storage.ignite;
 import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Outside a snapshot, {@link #get} returns the newest committed row. All other reads use the
  * client's observable timestamp: they see every commit of this client, but can miss the last
- * seconds of other clients until {@link #catchUp} is called.
+ * seconds of other clients until {@link #catchUp} is called. Lookups omit {@link Tombstones}; a
+ * query must exclude them itself.
  */
 final class StoreReader {
 
@@ -66,9 +66,11 @@ final class StoreReader {
 
   private Optional<Tuple> lookUp(IgniteTable table, Tuple key) {
     return read(() ->
-        IgniteFailures.await(
-            timeoutMs(),
-            () -> connection.view(table).getAsync(snapshot, key).thenApply(Optional::ofNullable)));
+            IgniteFailures.await(
+                timeoutMs(),
+                () ->
+                    connection.view(table).getAsync(snapshot, key).thenApply(Optional::ofNullable)))
+        .filter(row -> !Tombstones.isTombstone(table, row));
   }
 
   /** Returns the rows that exist, in the order of their keys. */
@@ -87,14 +89,14 @@ final class StoreReader {
                     timeoutMs() + StoreSession.TIMEOUT_MS_PER_ROW * keys.size(),
                     () -> connection.view(table).getAllAsync(reader.snapshot, keys))
                 .stream()
-                .filter(Objects::nonNull)
+                .filter(row -> row != null && !Tombstones.isTombstone(table, row))
                 .toList()));
   }
 
-  /** Returns the rows of a table whose keys are the numbers from 0, without gaps. */
-  List<Tuple> getNumbered(IgniteTable table) {
+  /** Returns the rows of a table whose keys end with the numbers from 0, without gaps. */
+  List<Tuple> getNumbered(IgniteTable table, Object... keyPrefix) {
     return Stream.iterate(0, number -> number + 1)
-        .map(number -> get(table, number))
+        .map(number -> get(table, Stream.concat(Stream.of(keyPrefix), Stream.of(number)).toArray()))
         .takeWhile(Optional::isPresent)
         .map(Optional::orElseThrow)
         .toList();
@@ -118,15 +120,7 @@ final class StoreReader {
 
   /** Like {@link #inSnapshot}, for a backup. */
   <T> T inLongSnapshot(Function<StoreReader, T> reads) {
-    return inReadOnlyTransaction(
-        LONG_SNAPSHOT_TIMEOUT_MS,
-        reader -> {
-          // The client cannot roll back a transaction that began with a failed lookup, and Ignite
-          // would keep old row versions until the timeout. A query begins with a separate request.
-          var _ =
-              connection.query(reader.snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, "select 1");
-          return reads.apply(reader);
-        });
+    return inReadOnlyTransaction(LONG_SNAPSHOT_TIMEOUT_MS, reads);
   }
 
   private <T> T inReadOnlyTransaction(long timeoutMs, Function<StoreReader, T> reads) {

@@ -8,13 +8,16 @@ import org.apache.ignite.table.Tuple;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store's row of {@code mq_store}, which every transaction locks first and replaces.
+ * A store's row of {@code mq_store}, which every commit replaces.
  *
  * @param owner the id of the session that may write; empty if the store was released
  * @param attempt distinguishes the owner's transactions, including heartbeats and retries
  * @param previousOwner the session from which the owner took the store
  * @param previousGroup the last group that the previous owner committed
  * @param headsPosition the position up to which {@code mq_queue} reflects all messages
+ * @param counters the number of the last committed group, and otherwise the state of the mutable
+ *     tables
+ * @param redoId the id of the last group in the {@link RedoLog}; null when that group is complete
  */
 record StoreRow(
     String owner,
@@ -22,19 +25,21 @@ record StoreRow(
     String previousOwner,
     long previousGroup,
     long headsPosition,
-    StoreCounters counters) {
+    StoreCounters counters,
+    @Nullable String redoId) {
 
-  private static final int FORMAT = 1;
+  /** Format 1 differs only in that it lacks the redo log. */
+  private static final int FORMAT = 2;
 
   /** Decodes a row; a missing row is an empty store without an owner. */
   static StoreRow of(@Nullable Tuple row) {
     StoreCounters counters = new StoreCounters();
     if (row == null) {
-      return new StoreRow("", 0, "", 0, 0, counters);
+      return new StoreRow("", 0, "", 0, 0, counters, null);
     }
-    if (row.intValue("format_version") != FORMAT) {
+    if (row.intValue("format_version") > FORMAT) {
       throw StorageException.fatal(
-          "the store has the format %s, and this plug-in knows only the format %s"
+          "the store has the format %s, and this plug-in knows only the formats up to %s"
               .formatted(row.intValue("format_version"), FORMAT),
           "Install the version of the plug-in that last wrote to the store.");
     }
@@ -52,7 +57,8 @@ record StoreRow(
         row.stringValue("previous_owner"),
         row.longValue("previous_group"),
         row.longValue("heads_position"),
-        counters);
+        counters,
+        row.value("redo_id"));
   }
 
   static StoreRow read(StoreReader reader) {
@@ -75,19 +81,25 @@ record StoreRow(
         .set("store_ms", counters.storeMs)
         .set("visible_messages", counters.visibleMessages)
         .set("visible_bytes", counters.visibleBytes)
-        .set("holds", counters.holds);
+        .set("holds", counters.holds)
+        .set("redo_id", redoId);
   }
 
   /** Returns the same data under the given owner. */
   StoreRow ownedBy(String newOwner, long newAttempt) {
     return newOwner.equals(owner)
-        ? next(newAttempt, headsPosition, counters)
-        : new StoreRow(newOwner, newAttempt, owner, counters.lastGroup, headsPosition, counters);
+        ? next(newAttempt, headsPosition, counters, redoId)
+        : new StoreRow(
+            newOwner, newAttempt, owner, counters.lastGroup, headsPosition, counters, redoId);
   }
 
-  StoreRow next(long newAttempt, long newHeadsPosition, StoreCounters newCounters) {
+  StoreRow next(
+      long newAttempt,
+      long newHeadsPosition,
+      StoreCounters newCounters,
+      @Nullable String newRedoId) {
     return new StoreRow(
-        owner, newAttempt, previousOwner, previousGroup, newHeadsPosition, newCounters);
+        owner, newAttempt, previousOwner, previousGroup, newHeadsPosition, newCounters, newRedoId);
   }
 
   boolean isSameTransaction(StoreRow other) {

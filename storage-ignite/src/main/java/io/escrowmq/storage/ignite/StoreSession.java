@@ -4,10 +4,11 @@ import static io.escrowmq.storage.ignite.IgniteTable.MQ_STORE;
 
 import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.spi.storage.StorageException;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.ignite.table.RecordView;
 import org.apache.ignite.table.Tuple;
 import org.apache.ignite.tx.Transaction;
@@ -17,12 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's ownership of a store. Every transaction locks the {@link StoreRow} first, and
- * commits only if that row is the one which this session wrote last. Not thread-safe.
- *
- * <p>The row is also the only evidence of a commit. Ignite 3.1 reports success for the commit of a
- * transaction that it has already rolled back, as after a timeout (source: {@code
- * ReadWriteTransactionImpl.finish}), so the row is read back after each commit.
+ * One server's ownership of a store. A group is committed by a compare-and-set of the {@link
+ * StoreRow}, which refers to the group's entry in the {@link RedoLog} and fences former owners. The
+ * group is then applied to the other tables, if necessary by the next owner. Not thread-safe.
  */
 final class StoreSession {
 
@@ -32,11 +30,13 @@ final class StoreSession {
   static final long BASE_TIMEOUT_MS = 3_000;
 
   static final long TIMEOUT_MS_PER_ROW = 2;
+  private static final long TIMEOUT_MS_PER_REDO_PART = 500;
   private static final int MAX_TIMEOUT_FACTOR = 8;
 
   private final IgniteConnection connection;
   private final StoreReader reader;
   private final LockingQueries queries;
+  private final RedoLog redoLog;
   private final String id = SessionRandomness.newSessionId();
   private long attempts;
 
@@ -51,6 +51,7 @@ final class StoreSession {
     this.queries = queries;
     this.connection = connection;
     this.reader = reader;
+    this.redoLog = new RedoLog(connection, reader.store());
   }
 
   /** Returns the newest row that this session is known to have committed. */
@@ -58,7 +59,10 @@ final class StoreSession {
     return committed;
   }
 
-  /** Whether the outcome of the last group is unknown, until a {@link #heartbeat} resolves it. */
+  /**
+   * Whether the last group may be committed but is not complete, until a {@link #heartbeat}
+   * resolves it.
+   */
   boolean isInDoubt() {
     return inDoubt != null;
   }
@@ -68,58 +72,56 @@ final class StoreSession {
     return Optional.ofNullable(foreign);
   }
 
-  /** Takes the store, unless the check throws. The check runs while the store's row is locked. */
+  /**
+   * Takes the store and completes its last group, unless the check throws. The check runs while the
+   * store's row is locked.
+   */
   void claim(Consumer<StoreRow> check) {
-    committed =
-        replace(found -> {
+    commitVerified(
+        BASE_TIMEOUT_MS,
+        transaction -> {
+          RecordView<Tuple> view = connection.view(MQ_STORE);
+          // A write request that matches no row: see IgniteConnection.inTransaction.
+          Tuple absent = StoreRow.of(null).ownedBy(id, -1).toTuple(reader.store());
+          boolean _ = IgniteFailures.await(() -> view.deleteExactAsync(transaction, absent));
+          StoreRow found =
+              StoreRow.of(
+                  IgniteFailures.await(
+                      () -> view.getAsync(transaction, MQ_STORE.key(reader.store()))));
           if (!found.owner().equals(id)) {
             check.accept(found);
           }
-          return found.ownedBy(id, ++attempts);
+          StoreRow next = found.ownedBy(id, ++attempts);
+          IgniteFailures.await(() -> view.upsertAsync(transaction, next.toTuple(reader.store())));
+          return next;
         });
     foreign = null;
-    inDoubt = null;
-  }
-
-  /** Commits the next group. After an exception, nothing was written unless {@link #isInDoubt}. */
-  void commit(StoreCounters counters, long headsPosition, RowChanges changes) {
-    counters.lastGroup = committed.counters().lastGroup + 1;
-    StoreRow next = committed.next(++attempts, headsPosition, counters);
-    long timeoutMs = (BASE_TIMEOUT_MS + TIMEOUT_MS_PER_ROW * changes.size()) * timeoutFactor;
-    timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
-    Function<Transaction, StoreRow> writes =
-        transaction -> {
-          requireOwn(
-              StoreRow.of(
-                  IgniteFailures.await(() ->
-                      connection
-                          .view(MQ_STORE)
-                          .getAndUpsertAsync(transaction, next.toTuple(reader.store())))));
-          changes.send(connection, transaction, timeoutMs);
-          inDoubt = next;
-          return next;
-        };
-    try {
-      committed = queries.excluding(changes.tables(), () -> commitVerified(timeoutMs, writes));
-    } catch (StorageException e) {
-      connection.invalidateRoutes();
-      throw e;
-    }
-    inDoubt = null;
-    timeoutFactor = 1;
+    replayIfIncomplete();
   }
 
   /**
-   * Shows other servers that this one is alive, and resolves a group in doubt. That group's
-   * transaction had locked the row, so it cannot commit after the heartbeat has.
+   * Commits and applies the next group. After an exception, nothing was written unless {@link
+   * #isInDoubt}.
+   */
+  void commit(StoreCounters counters, long headsPosition, RowChanges changes) {
+    StoreCounters unapplied = committed.counters().copy();
+    counters.lastGroup = ++unapplied.lastGroup;
+    StoreRow applied = committed.next(0, headsPosition, counters, null);
+    changes.upserts().put(MQ_STORE, List.of(applied.toTuple(reader.store())));
+    RedoLog.Entry redo = redoLog.write(id + "-" + ++attempts, counters.lastGroup, changes);
+    inDoubt = committed.next(attempts, committed.headsPosition(), unapplied, redo.id());
+    compareAndSet(committed, inDoubt);
+    apply(redo, false);
+    onComplete();
+  }
+
+  /**
+   * Shows other servers that this one is alive, and resolves a group in doubt, whose
+   * compare-and-set cannot succeed after that of the heartbeat.
    */
   void heartbeat() {
-    committed =
-        replace(found -> {
-          requireOwn(found);
-          return found.ownedBy(id, ++attempts);
-        });
-    inDoubt = null;
+    setOwner(id);
+    replayIfIncomplete();
   }
 
   /** Throws unless this session still owns the store, so that its earlier reads were current. */
@@ -133,11 +135,7 @@ final class StoreSession {
   void release() {
     try {
       if (foreign == null) {
-        var _ =
-            replace(found -> {
-              requireOwn(found);
-              return found.ownedBy("", ++attempts);
-            });
+        setOwner("");
       }
     } catch (StorageException e) {
       LOG.info(
@@ -146,38 +144,106 @@ final class StoreSession {
     }
   }
 
+  private void setOwner(String owner) {
+    StoreRow found = StoreRow.read(reader);
+    requireOwn(found);
+    compareAndSet(found, found.ownedBy(owner, ++attempts));
+  }
+
+  private void replayIfIncomplete() {
+    if (committed.redoId() instanceof String redoId) {
+      inDoubt = committed;
+      apply(redoLog.read(redoId), true);
+    }
+    onComplete();
+  }
+
+  private void onComplete() {
+    inDoubt = null;
+    timeoutFactor = 1;
+  }
+
+  /**
+   * Readers see the mutable rows, the deletions and the counters at once, and after the messages.
+   */
+  private void apply(RedoLog.Entry redo, boolean replay) {
+    RowChanges changes = redo.changes();
+    long timeoutMs = nextTimeoutMs(redo);
+    StoreRow target =
+        StoreRow.of(Objects.requireNonNull(changes.upserts().get(MQ_STORE)).getFirst());
+    RowSender rows = new RowSender(connection, changes, timeoutMs);
+    queries.excluding(changes.tables(), () -> rows.insertWriteOnceRows(replay));
+    if (rows.hasMutableRows() || rows.hasDeletions()) {
+      StoreRow next =
+          committed.next(++attempts, target.headsPosition(), target.counters(), redo.id());
+      queries.excluding(
+          changes.tables(),
+          () -> {
+            commitFenced(
+                next,
+                timeoutMs,
+                transaction -> {
+                  rows.upsertMutableRows(transaction);
+                  rows.upsertTombstones(transaction);
+                });
+            rows.deleteRows();
+          });
+    }
+    StoreRow complete = committed.next(++attempts, target.headsPosition(), target.counters(), null);
+    if (rows.hasMutableRows()) {
+      queries.excluding(
+          changes.tables(), () -> commitFenced(complete, timeoutMs, rows::upsertMutableRows));
+    } else {
+      compareAndSet(committed, complete);
+    }
+    redoLog.delete(redo);
+  }
+
+  private long nextTimeoutMs(RedoLog.Entry redo) {
+    long timeoutMs =
+        (BASE_TIMEOUT_MS
+                + TIMEOUT_MS_PER_ROW * redo.changes().size()
+                + TIMEOUT_MS_PER_REDO_PART * redo.parts())
+            * timeoutFactor;
+    timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
+    return timeoutMs;
+  }
+
   private void requireOwn(StoreRow found) {
     StoreRow pending = inDoubt;
     if (found.isSameGroup(committed) || (pending != null && found.isSameGroup(pending))) {
       return;
     }
     foreign = found;
-    if (pending != null && found.previousOwner().equals(id)) {
-      committed = found.previousGroup() == pending.counters().lastGroup ? pending : committed;
+    if (pending != null
+        && found.previousOwner().equals(id)
+        && found.previousGroup() != pending.counters().lastGroup) {
       inDoubt = null;
     }
     throw new StorageException.Fenced("another server has taken the store over");
   }
 
-  private StoreRow replace(UnaryOperator<StoreRow> change) {
-    return commitVerified(
-        BASE_TIMEOUT_MS,
+  private void commitFenced(StoreRow next, long timeoutMs, Consumer<Transaction> writes) {
+    Tuple row = next.toTuple(reader.store());
+    commitVerified(
+        timeoutMs,
         transaction -> {
-          RecordView<Tuple> view = connection.view(MQ_STORE);
-          // A write request that matches no row: see IgniteConnection.inTransaction.
-          Tuple absent = committed.ownedBy(id, -1).toTuple(reader.store());
-          boolean _ = IgniteFailures.await(() -> view.deleteExactAsync(transaction, absent));
-          StoreRow next =
-              change.apply(
-                  StoreRow.of(
-                      IgniteFailures.await(
-                          () -> view.getAsync(transaction, MQ_STORE.key(reader.store())))));
-          IgniteFailures.await(() -> view.upsertAsync(transaction, next.toTuple(reader.store())));
+          requireOwn(
+              StoreRow.of(
+                  IgniteFailures.await(
+                      timeoutMs,
+                      () -> connection.view(MQ_STORE).getAndUpsertAsync(transaction, row))));
+          writes.accept(transaction);
           return next;
         });
   }
 
-  private StoreRow commitVerified(long timeoutMs, Function<Transaction, StoreRow> writes) {
+  /**
+   * Ignite 3.1 reports success for the commit of a transaction that it has already rolled back, as
+   * after a timeout (source: {@code ReadWriteTransactionImpl.finish}). The compare-and-set detects
+   * that, and is also the row's second write, which {@link RowSender} explains.
+   */
+  private void commitVerified(long timeoutMs, Function<Transaction, StoreRow> writes) {
     StoreRow written =
         IgniteFailures.translate(() ->
             connection.inTransaction(
@@ -188,11 +254,20 @@ final class StoreSession {
                       timeoutMs + IgniteConnection.SHORT_TIMEOUT_MS, transaction::commitAsync);
                   return row;
                 }));
-    if (!StoreRow.read(reader).isSameTransaction(written)) {
+    compareAndSet(written, written);
+  }
+
+  private void compareAndSet(StoreRow expected, StoreRow next) {
+    String store = reader.store();
+    if (!IgniteFailures.await(
+        () ->
+            connection
+                .view(MQ_STORE)
+                .replaceAsync(null, expected.toTuple(store), next.toTuple(store)))) {
       throw StorageException.retriable(
-          "Ignite did not commit a transaction within " + timeoutMs + " ms",
+          "the store's row is not as expected, because a request to Ignite timed out or another server has written it",
           "Check the load of Ignite's nodes and of this server.");
     }
-    return written;
+    committed = next;
   }
 }

@@ -1,4 +1,4 @@
--- Format 1; see docs/operating/ignite.md. All rows of a store are in one partition.
+-- Format 2; see docs/operating/ignite.md. All rows of a store are in one partition.
 -- Primary keys are hashed: a write to a unique sorted index conflicts with a write of the next key, which can be another store's.
 create zone if not exists ${schema} (partitions ${partitions}, replicas ${replicas}) storage profiles ['${profile}'];
 create schema if not exists ${schema};
@@ -138,6 +138,16 @@ create table if not exists ${schema}.mq_row (
 ) colocate by (store) zone ${schema} storage profile '${profile}';
 create index if not exists mq_row_order on ${schema}.mq_row (store, table_name, row_key);
 
+create table if not exists ${schema}.mq_redo (
+  store varchar(50) not null,
+  redo_id varchar not null,
+  part int not null,
+  group_no bigint not null,
+  changes varbinary(1048576) not null,
+  primary key using hash (store, redo_id, part)
+) colocate by (store) zone ${schema} storage profile '${profile}';
+create index if not exists mq_redo_order on ${schema}.mq_redo (store, group_no);
+
 create table if not exists ${schema}.mq_lease (
   store varchar(50) not null,
   shard int not null,
@@ -176,5 +186,6 @@ create table if not exists ${schema}.mq_store (
   visible_messages bigint not null,
   visible_bytes bigint not null,
   holds bigint not null,
+  redo_id varchar,
   primary key using hash (store)
 ) colocate by (store) zone ${schema} storage profile '${profile}';

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ignite.internal.client.proto.ClientOp;
 import org.awaitility.Awaitility;
+import org.msgpack.core.MessagePack;
+import org.msgpack.core.MessageUnpacker;
 
 /**
  * A proxy for Ignite's client protocol that disturbs the commit of one group. After four magic
@@ -25,12 +27,24 @@ final class CommitProxy implements AutoCloseable {
     NONE,
     LOSE_REQUEST,
     LOSE_RESPONSE,
+    /** Delays the request and its repetitions. */
     DELAY_REQUEST
+  }
+
+  /** The requests of a group, in their order. */
+  enum Step {
+    WRITE_REDO,
+    COMMIT,
+    INSERT_MESSAGES,
+    COMMIT_MUTABLE_ROWS,
+    DELETE_TOMBSTONES
   }
 
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final AtomicReference<Fault> next = new AtomicReference<>(Fault.NONE);
   private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+  private volatile Step target = Step.COMMIT;
+  private volatile boolean delays;
 
   CommitProxy(String address) throws IOException {
     int port = URI.create("//" + address).getPort();
@@ -51,7 +65,8 @@ final class CommitProxy implements AutoCloseable {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  void inject(Fault fault) {
+  void inject(Step step, Fault fault) {
+    target = step;
     next.set(fault);
   }
 
@@ -67,12 +82,13 @@ final class CommitProxy implements AutoCloseable {
     try (link) {
       DataInputStream in = new DataInputStream(link.client.getInputStream());
       link.server.getOutputStream().write(in.readNBytes(4));
+      boolean hasRedo = false;
       boolean hasRows = false;
       while (true) {
         byte[] request = new byte[in.readInt()];
         in.readFully(request);
         boolean commit = request[0] == ClientOp.TX_COMMIT;
-        switch (commit && hasRows ? next.getAndSet(Fault.NONE) : Fault.NONE) {
+        switch (isTarget(request, hasRedo, hasRows) ? takeFault() : Fault.NONE) {
           case NONE -> link.send(request);
           case LOSE_REQUEST -> {
             return;
@@ -87,8 +103,40 @@ final class CommitProxy implements AutoCloseable {
                 link.send(request);
               });
         }
-        hasRows = !commit && (hasRows || request[0] == ClientOp.TUPLE_UPSERT_ALL);
+        hasRedo =
+            request[0] != ClientOp.TUPLE_REPLACE_EXACT
+                && (hasRedo || request[0] == ClientOp.TUPLE_UPSERT);
+        hasRows =
+            !commit
+                && (hasRows || (request[0] == ClientOp.TUPLE_UPSERT_ALL && !isAutoCommit(request)));
       }
+    }
+  }
+
+  private boolean isTarget(byte[] request, boolean hasRedo, boolean hasRows) throws IOException {
+    int operation = request[0];
+    return switch (target) {
+      case WRITE_REDO -> operation == ClientOp.TUPLE_UPSERT && isAutoCommit(request);
+      case COMMIT -> operation == ClientOp.TUPLE_REPLACE_EXACT && hasRedo;
+      case INSERT_MESSAGES ->
+          operation == ClientOp.TUPLE_INSERT_ALL
+              || (operation == ClientOp.TUPLE_UPSERT_ALL && isAutoCommit(request));
+      case COMMIT_MUTABLE_ROWS -> operation == ClientOp.TX_COMMIT && hasRows;
+      case DELETE_TOMBSTONES -> operation == ClientOp.TUPLE_DELETE_ALL_EXACT;
+    };
+  }
+
+  private Fault takeFault() {
+    Fault fault = delays ? Fault.DELAY_REQUEST : next.getAndSet(Fault.NONE);
+    delays = fault == Fault.DELAY_REQUEST;
+    return fault;
+  }
+
+  /** The transaction follows the ids of the operation, the request and the table. */
+  private static boolean isAutoCommit(byte[] request) throws IOException {
+    try (MessageUnpacker in = MessagePack.newDefaultUnpacker(request)) {
+      in.skipValue(3);
+      return in.tryUnpackNil();
     }
   }
 

@@ -17,10 +17,12 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
@@ -30,6 +32,8 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.storage.ignite.CommitProxy.Fault;
+import io.escrowmq.storage.ignite.CommitProxy.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +47,6 @@ import java.util.function.Function;
 import org.apache.ignite.lang.IgniteException;
 import org.apache.ignite.table.RecordView;
 import org.apache.ignite.table.Tuple;
-import org.apache.ignite.tx.Transaction;
 import org.apache.ignite.tx.TransactionOptions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -81,15 +84,24 @@ class IgniteFaultsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LOSE_REQUEST", "LOSE_RESPONSE"})
-  void aCommitWhoseConnectionIsLostIsAppliedOnce(CommitProxy.Fault fault) {
+  @EnumSource
+  void aGroupWhoseConnectionIsLostIsAppliedOnce(Step step) {
     try (Storage storage = proxied.open()) {
-      proxy.inject(fault);
-      assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
-      proxy.awaitFault();
-      append(storage, "m1").join();
-      assertThat(texts(storage)).containsExactly("m0", "m1");
+      for (Fault fault : List.of(Fault.LOSE_REQUEST, Fault.LOSE_RESPONSE)) {
+        HoldId id = new HoldId(1, texts(storage).size() + 1);
+        write(storage, hold(id, fault.name())).join();
+        proxy.inject(step, fault);
+
+        write(storage, new Mutation.Release(id)).join();
+        proxy.awaitFault();
+      }
+
+      assertThat(texts(storage)).containsExactly("LOSE_REQUEST", "LOSE_RESPONSE");
+      assertThat(storage.maintenance().statistics()).containsEntry("visible-messages", 2L);
+      append(storage, "ends the last faulty group").join();
+      storage.maintenance().retain();
     }
+    assertThat(store.rows()).doesNotContainKeys(IgniteTable.MQ_HOLD, IgniteTable.MQ_REDO);
   }
 
   @Test
@@ -124,27 +136,23 @@ class IgniteFaultsIT {
   }
 
   @Test
-  void writesThatFailWhileHeartbeatsSucceedDegradeTheHealth() {
-    try (Storage storage = store.open()) {
-      append(storage, "m0").join();
-      Transaction operator =
+  void anotherProgramsLockStopsWritesUntilItIsReleased() {
+    try (Storage storage = store.with("write-deadline-ms", "2500").open()) {
+      boolean _ =
           admin.inTransaction(
               new TransactionOptions(),
               transaction -> {
                 admin
-                    .view(IgniteTable.MQ_MESSAGE)
-                    .delete(
-                        transaction, IgniteTable.MQ_MESSAGE.key(store.options().store(), 1, 1L));
-                assertThatThrownBy(append(storage, "m1")::join)
-                    .hasCauseInstanceOf(StorageException.Overloaded.class);
-                TestStore.awaitHealth(
-                    storage, health -> health.reason().contains("fails some writes"));
-                return transaction;
+                    .view(MQ_MESSAGE)
+                    .delete(transaction, MQ_MESSAGE.key(store.options().store(), 1, 0L));
+                assertThatThrownBy(append(storage, "m0")::join)
+                    .hasCauseInstanceOf(StorageException.Unavailable.class);
+                TestStore.awaitHealth(storage, health -> !health.writable());
+                return true;
               });
-      operator.rollback();
+      TestStore.awaitHealth(storage, StorageHealth::writable);
 
-      append(storage, "m2").join();
-      assertThat(texts(storage)).containsExactly("m0", "m2");
+      assertThat(texts(storage)).containsExactly("m0");
     }
   }
 
@@ -152,7 +160,7 @@ class IgniteFaultsIT {
   @Test
   void aCommitThatArrivesAfterTheTimeoutIsRepeated() {
     try (Storage storage = proxied.open()) {
-      proxy.inject(CommitProxy.Fault.DELAY_REQUEST);
+      proxy.inject(Step.COMMIT_MUTABLE_ROWS, Fault.DELAY_REQUEST);
       CompletableFuture<WriteReceipt> late = append(storage, "m0");
       proxy.awaitFault();
       Awaitility.await("the release of the transaction's locks")
@@ -176,7 +184,7 @@ class IgniteFaultsIT {
         Storage paused =
             one.open(one.leases().acquire(0, "paused", LONG.negated()).orElseThrow())) {
       append(paused, "m0").join();
-      proxy.inject(CommitProxy.Fault.DELAY_REQUEST);
+      proxy.inject(Step.COMMIT, Fault.DELAY_REQUEST);
       CompletableFuture<WriteReceipt> late = append(paused, "late");
       proxy.awaitFault();
       try (Storage successor = two.open(two.leases().acquire(0, "successor", LONG).orElseThrow())) {
@@ -188,6 +196,154 @@ class IgniteFaultsIT {
         assertThat(texts(successor)).containsExactly("m0", "m1");
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(from = "INSERT_MESSAGES")
+  void theSuccessorCompletesAGroupAndLateRequestsChangeNothing(Step step) {
+    HoldId id = new HoldId(1, 1);
+    Bytes key = Bytes.utf8("k");
+    try (SharedStore one = proxied.share();
+        SharedStore two = store.share();
+        Storage paused =
+            one.open(one.leases().acquire(0, "paused", LONG.negated()).orElseThrow())) {
+      write(paused, new Mutation.Put("t", key, key), hold(id, "m0")).join();
+      proxy.inject(step, Fault.DELAY_REQUEST);
+      CompletableFuture<WriteReceipt> late =
+          write(paused, new Mutation.Release(id), new Mutation.Delete("t", key));
+      proxy.awaitFault();
+
+      List<Boolean> changesInSnapshot =
+          ((Snapshots.OfReads) paused.snapshots().orElseThrow())
+              .read(snapshot ->
+                  List.of(
+                      texts(snapshot.log()).contains("m0"),
+                      snapshot.escrow().status(id).state() == HoldStatus.State.RELEASED,
+                      snapshot.tables().get("t", key).isEmpty(),
+                      snapshot.tables().names().isEmpty()));
+      assertThat(changesInSnapshot).containsOnly(step == Step.DELETE_TOMBSTONES);
+
+      try (Storage successor = two.open(two.leases().acquire(0, "successor", LONG).orElseThrow())) {
+        assertThat(texts(successor)).containsExactly("m0");
+        assertThat(successor.tables().names()).isEmpty();
+        write(successor, new Mutation.Put("t", key, key)).join();
+        proxy.resume();
+        assertThatThrownBy(late::join).hasMessageContaining("outcome of a commit is not known");
+        assertThat(successor.tables().get("t", key)).isPresent();
+        assertThat(texts(successor)).containsExactly("m0");
+      }
+    }
+  }
+
+  @Test
+  void aGroupThatIgniteLosesWhileItsServerPausesIsNotAcknowledgedAndOverwritesNothing() {
+    try (SharedStore one = proxied.share();
+        SharedStore two = store.share();
+        Storage paused =
+            one.open(one.leases().acquire(0, "paused", LONG.negated()).orElseThrow())) {
+      append(paused, "m0").join();
+      Tuple earlier = admin.view(MQ_STORE).get(null, MQ_STORE.key(firstShard().options().store()));
+      proxy.inject(Step.INSERT_MESSAGES, Fault.DELAY_REQUEST);
+      CompletableFuture<WriteReceipt> lost = append(paused, "lost");
+      proxy.awaitFault();
+      admin.view(MQ_STORE).upsert(null, earlier);
+
+      try (Storage successor = two.open(two.leases().acquire(0, "successor", LONG).orElseThrow())) {
+        append(successor, "m1").join();
+        proxy.resume();
+
+        assertThatThrownBy(lost::join).hasCauseInstanceOf(StorageException.class);
+        assertThat(texts(successor)).containsExactly("m0", "m1");
+      }
+    }
+  }
+
+  @Test
+  void aRedoRecordOfSeveralPartsIsReplayed() {
+    String text = "0123456789".repeat(300_000);
+    try (Storage storage = proxied.open()) {
+      proxy.inject(Step.INSERT_MESSAGES, Fault.LOSE_REQUEST);
+      append(storage, text).join();
+      proxy.awaitFault();
+
+      assertThat(texts(storage)).containsExactly(text);
+    }
+  }
+
+  @Test
+  void aKeyWithoutItsMessageDoesNotEndASearch() {
+    try (Storage storage = store.open()) {
+      for (int i = 0; i < 5; i++) {
+        write(
+                storage,
+                new Mutation.Append(
+                    TestStore.QUEUE, SampleMessages.indexed(TestStore.QUEUE, "m" + i, "k", "k")))
+            .join();
+      }
+      admin.view(MQ_MESSAGE).delete(null, MQ_MESSAGE.key(store.options().store(), 1, 4L));
+      append(storage, "without a key").join();
+
+      MessageIndex.Answer answer =
+          storage
+              .index()
+              .find(
+                  new MessageIndex.Query(
+                      "orders",
+                      MessageIndex.Field.KEY,
+                      "k",
+                      0,
+                      Long.MAX_VALUE,
+                      3,
+                      Optional.empty()));
+
+      assertThat(answer.messages()).map(Message::queueOffset).containsExactly(3L, 2L, 1L);
+      assertThat(answer.continuation()).isPresent();
+    }
+  }
+
+  @Test
+  void aDeletedMessageThatALateRequestRestoresIsNotCountedTwice() {
+    Tuple key = MQ_MESSAGE.key(store.options().store(), 1, 0L);
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      Tuple row = admin.view(MQ_MESSAGE).get(null, key);
+      write(storage, new Mutation.Trim(TestStore.QUEUE, 1)).join();
+      storage.maintenance().retain();
+      append(storage, "m1").join();
+      admin.view(MQ_MESSAGE).upsert(null, row);
+    }
+
+    try (Storage storage = store.open()) {
+      storage.maintenance().retain();
+      assertThat(storage.maintenance().statistics()).containsEntry("visible-messages", 1L);
+      assertThat(admin.view(MQ_MESSAGE).get(null, key)).isNull();
+    }
+  }
+
+  @Test
+  void aWrongByteCounterDoesNotMakeTheRetentionDeleteNewMessages() {
+    store.open().close();
+    admin
+        .view(MQ_STORE)
+        .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("visible_bytes", -1_000_000L));
+
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      storage.maintenance().retain();
+      assertThat(texts(storage)).containsExactly("m0");
+    }
+  }
+
+  @Test
+  void aMissingQueueIsReportedAsCorrupt() {
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+    }
+    admin
+        .view(IgniteTable.MQ_QUEUE)
+        .delete(null, IgniteTable.MQ_QUEUE.key(store.options().store(), 1));
+
+    assertThatThrownBy(store::open).hasMessageContaining("only 0 of the 1 queues");
   }
 
   @Test
@@ -319,13 +475,9 @@ class IgniteFaultsIT {
   @Test
   void decisionsWhoseResponseIsLostAreNotReversed() {
     List<HoldId> ids = List.of(new HoldId(1, 1), new HoldId(1, 2));
-    Message message = SampleMessages.message(TestStore.QUEUE, "held");
     try (Storage storage = proxied.open()) {
-      writeEach(
-          storage,
-          ids,
-          id -> new Mutation.Hold(id, TestStore.QUEUE, message, HoldKind.DELAY, 1, Bytes.EMPTY));
-      proxy.inject(CommitProxy.Fault.LOSE_RESPONSE);
+      writeEach(storage, ids, id -> hold(id, "held"));
+      proxy.inject(Step.COMMIT_MUTABLE_ROWS, Fault.LOSE_RESPONSE);
       writeEach(storage, ids, Mutation.Discard::new);
       writeEach(storage, ids, Mutation.Release::new);
 
@@ -369,8 +521,8 @@ class IgniteFaultsIT {
 
     admin
         .view(MQ_STORE)
-        .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("format_version", 2));
-    assertThatThrownBy(store::open).hasMessageContaining("has the format 2");
+        .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("format_version", 3));
+    assertThatThrownBy(store::open).hasMessageContaining("has the format 3");
   }
 
   @Test
@@ -385,12 +537,23 @@ class IgniteFaultsIT {
         .hasMessageContaining("HIGH_AVAILABILITY");
   }
 
+  private static Mutation hold(HoldId id, String text) {
+    return new Mutation.Hold(
+        id,
+        TestStore.QUEUE,
+        SampleMessages.message(TestStore.QUEUE, text),
+        HoldKind.DELAY,
+        1,
+        Bytes.EMPTY);
+  }
+
   private static void writeEach(
       Storage storage, List<HoldId> ids, Function<HoldId, Mutation> mutation) {
-    storage
-        .write(WriteBatch.of(ids.stream().map(mutation).toArray(Mutation[]::new)))
-        .toCompletableFuture()
-        .join();
+    write(storage, ids.stream().map(mutation).toArray(Mutation[]::new)).join();
+  }
+
+  private static CompletableFuture<WriteReceipt> write(Storage storage, Mutation... mutations) {
+    return storage.write(WriteBatch.of(mutations)).toCompletableFuture();
   }
 
   private void rewind(Tuple storeRow) {

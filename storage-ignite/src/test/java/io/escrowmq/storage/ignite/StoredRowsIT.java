@@ -1,10 +1,6 @@
 package io.escrowmq.storage.ignite;
 
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_DECISION;
-import java.util.ArrayList;
-import java.util.List;
-import io.escrowmq.spi.storage.QueueReaders;
-import io.escrowmq.spi.storage.QueueId;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD_COUNT;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_MESSAGE_KEY;
@@ -27,6 +23,8 @@ import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.ScratchStores;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.SharedStore;
@@ -35,15 +33,19 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.ignite.table.Tuple;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,7 +69,7 @@ class StoredRowsIT {
 
   /** A change of the expected rows needs a new format version and a migration. */
   @Test
-  void rowsHaveFormatOne() throws IOException {
+  void rowsHaveFormatTwo() throws IOException {
     fill(store).close();
     TestStore sharded = store.with("store", store.options().store() + "s");
     try (SharedStore shared = sharded.share()) {
@@ -77,9 +79,29 @@ class StoredRowsIT {
           .announce(
               new ServerRegister.ServerState("a", "a:9876", "a:8080", true), Duration.ofMinutes(1));
     }
-    try (InputStream expected = getClass().getResourceAsStream("format-1.txt")) {
+    try (InputStream expected = getClass().getResourceAsStream("format-2.txt")) {
       assertThat(describe(store) + describe(sharded))
           .isEqualTo(new String(expected.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void aStoreOfFormatOneGetsTheRedoLogAndKeepsItsRows() {
+    fill(store).close();
+    String expected = describe(store);
+    try (IgniteConnection admin = new IgniteConnection(store.options())) {
+      admin.executeScript(
+          "alter table escrowmq.mq_store drop column redo_id; drop table escrowmq.mq_redo");
+      Tuple row = admin.view(MQ_STORE).get(null, MQ_STORE.key(store.options().store()));
+      admin.view(MQ_STORE).upsert(null, row.set("format_version", 1));
+    }
+
+    store.open().close();
+
+    assertThat(describe(store)).isEqualTo(expected);
+    try (Storage storage = store.open()) {
+      write(storage, new Mutation.Release(new HoldId(-1, 3)));
+      assertThat(storage.maintenance().verify().records()).isEqualTo(2);
     }
   }
 
@@ -132,6 +154,24 @@ class StoredRowsIT {
     try (Storage storage = store.open()) {
       assertThat(storage.log().bounds(QUEUE)).isEqualTo(new QueueBounds(1_202, 1_202));
     }
+  }
+
+  @Test
+  void messagesWithLongPropertiesAreDeletedInSeveralGroups() {
+    Message message = SampleMessages.indexed(QUEUE, "", "k".repeat(30_000), "u");
+    try (Storage storage = fill(store)) {
+      write(
+          storage,
+          Collections.nCopies(40, new Mutation.Append(QUEUE, message)).toArray(Mutation[]::new));
+      write(storage, new Mutation.Trim(QUEUE, 22));
+
+      storage.maintenance().retain();
+      assertThat(storage.maintenance().statistics()).containsEntry("visible-messages", 20L);
+      time.advance(Duration.ofDays(8));
+      storage.maintenance().retain();
+    }
+
+    assertThat(store.rows()).doesNotContainKeys(MQ_MESSAGE, MQ_MESSAGE_KEY, MQ_TRIM);
   }
 
   @Test

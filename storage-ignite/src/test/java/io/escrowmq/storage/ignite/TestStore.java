@@ -1,6 +1,7 @@
 package io.escrowmq.storage.ignite;
 
 import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -76,7 +77,11 @@ record TestStore(StorageSettings settings) {
   }
 
   static List<String> texts(Storage storage) {
-    try (MessageBatch batch = storage.log().read(QUEUE, 0, new ReadLimits(100, 1 << 20))) {
+    return texts(storage.log());
+  }
+
+  static List<String> texts(MessageLog log) {
+    try (MessageBatch batch = log.read(QUEUE, 0, new ReadLimits(100, 1 << 20))) {
       return batch.messages().stream().map(SampleMessages::textOf).toList();
     }
   }
