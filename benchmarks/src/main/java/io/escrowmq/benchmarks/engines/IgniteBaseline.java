@@ -3,6 +3,8 @@ package io.escrowmq.benchmarks.engines;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.apache.ignite.client.IgniteClient;
 import org.apache.ignite.sql.ResultSet;
@@ -22,6 +24,7 @@ public final class IgniteBaseline implements AutoCloseable {
   public static final String STORE = "baseline";
 
   private static final String TABLE = "escrowmq.mq_message";
+  private static final Logger CLIENT_LOG = Logger.getLogger("org.apache.ignite");
 
   private final IgniteClient client;
   private final RecordView<Tuple> messages;
@@ -30,6 +33,7 @@ public final class IgniteBaseline implements AutoCloseable {
 
   /** Connects to a cluster that has at least one message. */
   public IgniteBaseline(String addresses) {
+    CLIENT_LOG.setLevel(Level.WARNING);
     client = IgniteClient.builder().addresses(addresses.split(",", -1)).build();
     messages = client.tables().table(TABLE).recordView();
     // A query without a read-write transaction can miss the latest commits of other clients.
