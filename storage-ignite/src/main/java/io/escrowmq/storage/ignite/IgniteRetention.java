@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -84,7 +85,7 @@ final class IgniteRetention {
     while (more) {
       more = runPass();
     }
-    redoLog.sweep(health.counters().lastGroup);
+    redoLog.sweep();
   }
 
   /**
@@ -124,42 +125,65 @@ final class IgniteRetention {
     MORE
   }
 
+  /** A row of {@code mq_trim}, with the end of the offsets that the current page covers. */
+  private record TrimRange(int queueId, long first, long pageEnd, long end) {
+
+    boolean covers(Tuple message) {
+      long offset = message.longValue("queue_offset");
+      return message.intValue("queue_id") == queueId && first <= offset && offset < pageEnd;
+    }
+  }
+
   private TrimProgress deleteTrimmed() {
     List<Tuple> keys = new ArrayList<>();
-    List<Consumer<RowChanges>> progress = new ArrayList<>();
-    Iterator<Tuple> ranges =
+    List<TrimRange> ranges = new ArrayList<>();
+    Iterator<Tuple> stored =
         reader
             .query(
                 MQ_TRIM,
                 "select /*+ force_index(mq_trim_order) */ * from mq_trim where store = ? limit ?",
                 PAGE_ROWS)
             .iterator();
-    while (ranges.hasNext() && keys.size() < PAGE_ROWS) {
-      Tuple range = ranges.next();
+    while (stored.hasNext() && keys.size() < PAGE_ROWS) {
+      Tuple range = stored.next();
       int queueId = range.intValue("queue_id");
       long first = range.longValue("first_offset");
       long end = range.longValue("end_offset");
-      long next = Math.min(end, first + PAGE_ROWS - keys.size());
-      keys.addAll(IgniteLog.keys(reader, queueId, first, next));
-      progress.add(
-          next == end
-              ? changes -> changes.delete(MQ_TRIM, queueId, end)
-              : changes -> changes.upsert(MQ_TRIM, queueId, end).set("first_offset", next));
+      long pageEnd = Math.min(end, first + PAGE_ROWS - keys.size());
+      keys.addAll(IgniteLog.keys(reader, queueId, first, pageEnd));
+      ranges.add(new TrimRange(queueId, first, pageEnd, end));
     }
-    if (!keys.isEmpty()) {
-      List<Tuple> found = reader.getAll(MQ_MESSAGE, keys);
-      List<Tuple> rows = limitKeys(found);
-      boolean partial = rows.size() < found.size();
-      var _ =
-          commit(group -> {
-            rows.forEach(row -> deleteMessage(group, row));
-            if (!partial) {
-              progress.forEach(step -> step.accept(group.changes()));
-            }
-          });
-      return partial || keys.size() == PAGE_ROWS ? TrimProgress.MORE : TrimProgress.FINISHED;
+    if (ranges.isEmpty()) {
+      return TrimProgress.NO_TRIMS;
     }
-    return TrimProgress.NO_TRIMS;
+    List<Tuple> found = reader.getAll(MQ_MESSAGE, keys);
+    List<Tuple> rows = limitKeys(found);
+    Optional<Tuple> firstKept = found.stream().skip(rows.size()).findFirst();
+    var _ =
+        commit(group -> {
+          rows.forEach(row -> deleteMessage(group, row));
+          advance(ranges, firstKept, group.changes());
+        });
+    return firstKept.isPresent() || keys.size() == PAGE_ROWS
+        ? TrimProgress.MORE
+        : TrimProgress.FINISHED;
+  }
+
+  /** Removes the deleted offsets from the ranges, so that no message is subtracted twice. */
+  private static void advance(
+      List<TrimRange> ranges, Optional<Tuple> firstKept, RowChanges changes) {
+    for (TrimRange range : ranges) {
+      long next =
+          firstKept
+              .filter(range::covers)
+              .map(row -> row.longValue("queue_offset"))
+              .orElse(range.pageEnd);
+      if (next < range.end) {
+        changes.upsert(MQ_TRIM, range.queueId, range.end).set("first_offset", next);
+        return;
+      }
+      changes.delete(MQ_TRIM, range.queueId, range.end);
+    }
   }
 
   /** Returns as many of the first messages as one group may delete. */

@@ -71,8 +71,9 @@ final class RedoLog {
     }
   }
 
-  /** Deletes the records that failures have left behind, of the groups before a complete group. */
-  synchronized void sweep(long completeGroup) {
+  /** Deletes the records that failures have left behind, of all groups before the store's last. */
+  synchronized void sweep() {
+    long lastGroup = StoreRow.read(reader).counters().lastGroup;
     deleteAll(
         reader
             .query(
@@ -80,11 +81,11 @@ final class RedoLog {
                 "select /*+ force_index(mq_redo_order) */ redo_id, part from mq_redo"
                     + " where store = ? and group_no >= ? and group_no < ?",
                 sweptBelowGroup,
-                completeGroup)
+                lastGroup)
             .stream()
             .map(row -> key(row.stringValue(0), row.intValue(1)))
             .toList());
-    sweptBelowGroup = completeGroup;
+    sweptBelowGroup = lastGroup;
   }
 
   private void deleteAll(List<Tuple> keys) {

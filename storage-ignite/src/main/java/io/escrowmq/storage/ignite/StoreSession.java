@@ -153,9 +153,19 @@ final class StoreSession {
   private void replayIfIncomplete() {
     if (committed.redoId() instanceof String redoId) {
       inDoubt = committed;
-      apply(redoLog.read(redoId), true);
+      apply(readRedo(redoId), true);
     }
     onComplete();
+  }
+
+  private RedoLog.Entry readRedo(String redoId) {
+    try {
+      return redoLog.read(redoId);
+    } catch (StorageException.Corrupt e) {
+      // A successor may have completed the group, and deleted the record.
+      requireOwn(StoreRow.read(reader));
+      throw e;
+    }
   }
 
   private void onComplete() {

@@ -259,6 +259,24 @@ class IgniteFaultsIT {
   }
 
   @Test
+  void theSweepKeepsTheRedoRecordsFromTheLastGroupOn() {
+    try (Storage storage = store.open()) {
+      append(storage, "m0").join();
+      append(storage, "m1").join();
+    }
+    RedoLog log = new RedoLog(admin, store.options().store());
+    for (int group = 1; group <= 3; group++) {
+      var _ = log.write("r" + group, group, new RowChanges(store.options().store()));
+    }
+
+    log.sweep();
+
+    assertThat(store.rows().get(IgniteTable.MQ_REDO))
+        .map(row -> row.stringValue("redo_id"))
+        .containsExactly("r2", "r3");
+  }
+
+  @Test
   void aRedoRecordOfSeveralPartsIsReplayed() {
     String text = "0123456789".repeat(300_000);
     try (Storage storage = proxied.open()) {
