@@ -151,7 +151,8 @@ final class StoreSession {
   }
 
   private void replayIfIncomplete() {
-    if (committed.redoId() instanceof String redoId) {
+    String redoId = committed.redoId();
+    if (redoId != null) {
       inDoubt = committed;
       apply(readRedo(redoId), true);
     }
