@@ -142,13 +142,14 @@ public final class ClusterServer implements RunningServer {
     bootstrap.open(
         settings.storageType(),
         () -> {
-          requireKeys();
+          StartupRetry.run(this::requireKeys);
           String address = StoredAddresses.text(nameServerAddress());
           if (!nameServerAddress().equals(NO_ADDRESS)) {
-            new DuplicateAddressCheck(store.register(), cluster.lease())
-                .requireUnique(cluster.serverName(), address);
+            StartupRetry.run(() ->
+                new DuplicateAddressCheck(store.register(), cluster.lease())
+                    .requireUnique(cluster.serverName(), address));
           }
-          leaseManager.start(address);
+          StartupRetry.run(() -> leaseManager.start(address));
           return leaseManager;
         });
     RuntimeException failure = leaseManager.openFailure();
