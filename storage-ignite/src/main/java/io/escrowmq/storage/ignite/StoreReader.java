@@ -11,6 +11,8 @@ import org.apache.ignite.table.Tuple;
 import org.apache.ignite.tx.Transaction;
 import org.apache.ignite.tx.TransactionOptions;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the rows of one store. Thread-safe.
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreReader {
 
+  private static final Logger LOG = LoggerFactory.getLogger(StoreReader.class);
+  private static final int SHORT_QUERY_ATTEMPTS = 4;
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
   /** Ignite's default of ten minutes would end a backup. */
@@ -108,9 +112,23 @@ final class StoreReader {
     Object[] all = Stream.concat(Stream.of(store), Stream.of(arguments)).toArray();
     return Optional.ofNullable(locking)
         .flatMap(queries -> queries.tryQuery(store, table, sql, all))
-        .orElseGet(() ->
-            read(
-                () -> connection.query(snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, sql, all)));
+        .orElseGet(() -> read(() -> queryWithoutLocks(sql, all)));
+  }
+
+  /**
+   * A read-only query can run on a replica that is catching up after a restart, and then waits for
+   * that replica. Outside a snapshot, a new attempt can reach another node.
+   */
+  private List<Tuple> queryWithoutLocks(String sql, Object[] arguments) {
+    for (int attempt = 0; snapshot == null && attempt < SHORT_QUERY_ATTEMPTS; attempt++) {
+      try {
+        return connection.query(null, IgniteConnection.SHORT_TIMEOUT_MS, sql, arguments);
+      } catch (StorageException e) {
+        LOG.debug("a read-only query is repeated: {}", e.getMessage());
+        checkOpen();
+      }
+    }
+    return connection.query(snapshot, IgniteConnection.OPERATION_TIMEOUT_MS, sql, arguments);
   }
 
   /** Runs reads against one state of the store, which the first read determines. */
