@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not
@@ -13,28 +14,41 @@ import java.util.function.Supplier;
  */
 final class KeyedSerialExecutor {
 
-  private final ConcurrentHashMap<TxHandle, CompletableFuture<?>> last = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<TxHandle, Task<?>> last = new ConcurrentHashMap<>();
+
+  private record Task<T>(Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {}
 
   <T> CompletionStage<T> submit(TxHandle handle, Supplier<CompletionStage<T>> action) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    CompletionStage<?> before = last.put(handle, result);
+    return submit(handle, action, new CompletableFuture<>());
+  }
+
+  /** Submits an action that completes the given future, and returns that future. */
+  <T> CompletionStage<T> submit(
+      TxHandle handle, Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {
+    Task<T> task = new Task<>(action, result);
+    Task<?> before = last.put(handle, task);
     if (before == null) {
-      run(handle, action, result);
+      run(handle, task);
     } else {
-      before.whenComplete((_, _) -> run(handle, action, result));
+      var _ = before.result().whenComplete((_, _) -> run(handle, task));
     }
     return result;
   }
 
-  private <T> void run(
-      TxHandle handle, Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {
-    GuardedStages.guarded(action)
+  /** Returns the transaction's newest action, which may be running; null if all have completed. */
+  @Nullable Supplier<?> lastAction(TxHandle handle) {
+    Task<?> task = last.get(handle);
+    return task == null ? null : task.action();
+  }
+
+  private <T> void run(TxHandle handle, Task<T> task) {
+    GuardedStages.guarded(task.action())
         .whenComplete((value, failure) -> {
-          last.remove(handle, result);
+          last.remove(handle, task);
           if (failure != null) {
-            result.completeExceptionally(failure);
+            task.result().completeExceptionally(failure);
           } else {
-            result.complete(value);
+            task.result().complete(value);
           }
         });
   }

@@ -1,14 +1,10 @@
 package io.escrowmq.tx;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.JointServices.OpenRequest;
 import io.escrowmq.spi.protocol.JointServices.Opened;
-import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
@@ -22,7 +18,14 @@ import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.MultiMessageEntry;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -36,6 +39,7 @@ final class MultiMessageAppender {
 
   private static final int CACHE_GENERATION_SIZE = (int) HeapScaling.scale(2_000);
   private static final int MAX_CACHED_MESSAGES = 32;
+  private static final Step<Boolean> DONE = new Step.Complete<>(true);
 
   private final Storage storage;
   private final HandleGenerator handleGenerator;
@@ -57,19 +61,15 @@ final class MultiMessageAppender {
   record CachedTransaction(TransactionState.Open anchor, Register register) {}
 
   /**
-   * A message to add.
+   * The stored state from which messages are added.
    *
-   * @param key the hash of the topic and ordering key; empty if the message is not ordered
+   * @param register if it was read, it may lack the messages with other sequence numbers
+   * @param repeated the sequence numbers whose stored message equals the message to add
    */
-  private record Addition(MultiMessageEntry message, Bytes digest, Optional<Long> key) {}
+  private record AddState(TransactionState known, Register register, Set<Integer> repeated) {}
 
-  /**
-   * The stored state from which a message is added.
-   *
-   * @param register if it was read, it has only the message with the same sequence number, if any
-   * @param repeated whether that message equals the message to add, so that the request is a retry
-   */
-  private record AddState(TransactionState known, Register register, boolean repeated) {}
+  /** The messages of one write, and the register after that write. */
+  private record Attempt(List<MessageAddition> additions, Register after, long startMs) {}
 
   MultiMessageAppender(
       Storage storage,
@@ -106,21 +106,56 @@ final class MultiMessageAppender {
   }
 
   /**
-   * Submits the anchor and the message together, so that they share a sync. They are separate
-   * batches, because the message's precondition must see the anchor: a late repetition then stores
+   * Holds messages with one write. Unless the stage fails, each addition then has its outcome.
+   *
+   * @param additions with the same transaction, producer group and opening, and with distinct
+   *     sequence numbers
+   */
+  CompletionStage<Boolean> add(List<MessageAddition> additions) {
+    Supplier<AddState> read = () -> readState(additions);
+    DecisionLoop.Rules<AddState, Boolean> rules = (state, _) -> nextStep(additions, state);
+    Optional<OpenRequest> opening = additions.getFirst().opening();
+    Optional<CachedTransaction> cached = takeCached(transactionOf(additions));
+    if (cached.isEmpty() && opening.isPresent()) {
+      return firstStepByKey(opening.get(), additions)
+          .thenCompose(step -> loop.resume(step, read, rules));
+    }
+    return cached
+        .filter(
+            it -> Collections.disjoint(it.register().members().keySet(), sequencesOf(additions)))
+        .map(it -> loop.run(new AddState(it.anchor(), it.register(), Set.of()), read, rules))
+        .orElseGet(() -> loop.run(read, rules));
+  }
+
+  /** Message 0 usually opens its transaction, and later messages usually find it open. */
+  private CompletionStage<Step<Boolean>> firstStepByKey(
+      OpenRequest request, List<MessageAddition> additions) {
+    if (additions.getFirst().sequence() == 0) {
+      return openAndAdd(request, additions);
+    }
+    return loop.read(() -> readState(additions))
+        .thenCompose(state ->
+            state.known() instanceof TransactionState.NotFound
+                ? openAndAdd(request, additions)
+                : CompletableFuture.completedFuture(nextStep(additions, state)));
+  }
+
+  /**
+   * Submits the anchor and the messages together, so that they share a sync. They are separate
+   * batches, because the messages' precondition must see the anchor: a late repetition then stores
    * nothing for a decided transaction.
    */
-  CompletionStage<Added> openAndAdd(
-      OpenRequest request, MultiMessageEntry message, boolean ordered) {
-    Addition addition = additionOf(message, ordered);
-    if (cache.find(message.transaction()).isPresent()) {
-      return add(addition);
+  private CompletionStage<Step<Boolean>> openAndAdd(
+      OpenRequest request, List<MessageAddition> additions) {
+    Attempt attempt = plan(additions, Register.EMPTY);
+    if (attempt.additions().isEmpty()) {
+      return CompletableFuture.completedFuture(DONE);
     }
-    long nowMs = effects.time().nowMs();
-    HalfMessage half = anchorOf(request, nowMs);
-    TransactionStateMachine.Held held = stateMachine.hold(half, message.transaction(), nowMs);
-    Register after = registerAfter(addition, Register.EMPTY);
-    WriteBatch first = batches.add(message, Mutation.Require.ABSENT, after);
+    HalfMessage half = anchorOf(request, attempt.startMs());
+    TransactionStateMachine.Held held =
+        stateMachine.hold(half, transactionOf(additions), attempt.startMs());
+    WriteBatch first =
+        batches.add(attempt.additions(), Mutation.Require.ABSENT, attempt.after().ordering());
     return storage
         .write(new WriteBatch(held.batch().mutations(), Optional.empty(), true))
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)))
@@ -128,36 +163,9 @@ final class MultiMessageAppender {
             storage.write(first),
             (opened, receipt) ->
                 added(
-                    message,
+                    attempt,
                     receipt,
-                    after,
-                    opened.repeated() ? Optional.empty() : Optional.of(held.open()),
-                    nowMs))
-        .thenCompose(step ->
-            loop.resume(step, () -> readState(addition), (state, _) -> add(addition, state)));
-  }
-
-  CompletionStage<Added> add(MultiMessageEntry message) {
-    return add(additionOf(message, false));
-  }
-
-  private CompletionStage<Added> add(Addition addition) {
-    MultiMessageEntry message = addition.message();
-    Supplier<AddState> read = () -> readState(addition);
-    DecisionLoop.Rules<AddState, Added> rules = (state, _) -> add(addition, state);
-    return takeCached(message.transaction())
-        .filter(it -> !it.register().members().containsKey(message.sequence()))
-        .map(it -> loop.run(new AddState(it.anchor(), it.register(), false), read, rules))
-        .orElseGet(() -> loop.run(read, rules));
-  }
-
-  private static Addition additionOf(MultiMessageEntry message, boolean ordered) {
-    Optional<String> key =
-        ordered
-            ? MessageProperties.find(message.properties(), PropertyNames.ORDERING_KEY)
-            : Optional.empty();
-    return new Addition(
-        message, digest(message), key.map(it -> OrderingState.hash(message.queue().topic(), it)));
+                    opened.repeated() ? Optional.empty() : Optional.of(held.open())));
   }
 
   private static HalfMessage anchorOf(OpenRequest request, long nowMs) {
@@ -204,17 +212,23 @@ final class MultiMessageAppender {
     };
   }
 
-  private AddState readState(Addition addition) {
-    MultiMessageEntry message = addition.message();
-    TransactionState known = reader.read(message.transaction());
-    Register register = rows.read(message.transaction(), message.sequence());
+  private AddState readState(List<MessageAddition> additions) {
+    TxHandle transaction = transactionOf(additions);
+    TransactionState known = reader.read(transaction);
+    Register register = rows.read(transaction, sequencesOf(additions));
     if (register.ordering().isCommitted()) {
-      return new AddState(new TransactionState.Decided(Decision.COMMIT), register, false);
+      return new AddState(new TransactionState.Decided(Decision.COMMIT), register, Set.of());
     }
     // An earlier attempt may have been applied although its write failed.
-    releaser.update(message.transaction(), register);
-    MultiMessageRows.Member same = register.members().get(message.sequence());
-    boolean repeated = same != null && (same.digest().equals(addition.digest()) || isHeld(message));
+    releaser.update(transaction, register);
+    Set<Integer> repeated = new HashSet<>();
+    for (MessageAddition addition : additions) {
+      MultiMessageRows.Member same = register.members().get(addition.sequence());
+      if (same != null
+          && (same.digest().equals(addition.member().digest()) || isHeld(addition.message()))) {
+        repeated.add(addition.sequence());
+      }
+    }
     return new AddState(known, register, repeated);
   }
 
@@ -226,8 +240,8 @@ final class MultiMessageAppender {
         .isPresent();
   }
 
-  private Step<Added> add(Addition addition, AddState state) {
-    MultiMessageEntry message = addition.message();
+  private Step<Boolean> nextStep(List<MessageAddition> additions, AddState state) {
+    MultiMessageEntry message = additions.getFirst().message();
     String id = message.transaction().toString();
     if (state.known() instanceof TransactionState.Decided it) {
       throw MultiMessageErrors.decided(id, it.decision());
@@ -236,74 +250,109 @@ final class MultiMessageAppender {
     if (!anchor.attributes().producerGroup().equals(message.producerGroup())) {
       throw MultiMessageErrors.wrongGroup(id, message.producerGroup());
     }
-    MultiMessageRows.Member same = state.register().members().get(message.sequence());
-    if (same == null) {
-      long nowMs = effects.time().nowMs();
-      long version = state.register().version();
-      Register after = registerAfter(addition, state.register());
-      Optional<TransactionState.Open> cacheable =
-          version == Register.UNREAD ? Optional.of(anchor) : Optional.empty();
-      return new Step.Write<>(
-          batches.add(message, version, after),
-          receipt -> added(message, receipt, after, cacheable, nowMs));
-    }
-    if (!state.repeated()) {
-      throw MultiMessageErrors.numberTaken(id, message.sequence());
-    }
-    return new Step.Complete<>(new Added(same.queue().queue(), true));
-  }
-
-  private Register registerAfter(Addition addition, Register before) {
-    MultiMessageEntry message = addition.message();
-    return before.with(
-        message.sequence(),
-        new MultiMessageRows.Member(message.queue(), message.deliverAtMs(), addition.digest()),
+    for (MessageAddition addition : additions) {
+      MultiMessageRows.Member same = state.register().members().get(addition.sequence());
+      if (same != null && state.repeated().contains(addition.sequence())) {
+        addition.outcome().complete(new Added(same.queue().queue(), true));
+      } else if (same != null) {
         addition
-            .key()
-            .map(key -> before.ordering().with(key, releaser.order().nextPosition(key)))
-            .orElse(before.ordering()));
+            .outcome()
+            .completeExceptionally(MultiMessageErrors.numberTaken(id, addition.sequence()));
+      }
+    }
+    Attempt attempt = plan(additions, state.register());
+    long version = state.register().version();
+    Optional<TransactionState.Open> cacheable =
+        version == Register.UNREAD ? Optional.of(anchor) : Optional.empty();
+    return attempt.additions().isEmpty()
+        ? DONE
+        : new Step.Write<>(
+            batches.add(attempt.additions(), version, attempt.after().ordering()),
+            receipt -> added(attempt, receipt, cacheable));
   }
 
   /**
-   * Handles the receipt of an addition.
-   *
-   * @param cacheable the anchor, if {@code after} has all messages of the transaction
+   * Selects the additions without an outcome, and refuses those for which the release order has no
+   * room.
    */
-  private Step<Added> added(
-      MultiMessageEntry message,
-      WriteReceipt receipt,
-      Register after,
-      Optional<TransactionState.Open> cacheable,
-      long startMs) {
-    TxHandle transaction = message.transaction();
+  private Attempt plan(List<MessageAddition> additions, Register before) {
+    List<MessageAddition> selected = new ArrayList<>();
+    SortedMap<Integer, MultiMessageRows.Member> members = new TreeMap<>(before.members());
+    OrderingState ordering = before.ordering();
+    for (MessageAddition addition : additions) {
+      if (addition.outcome().isDone()) {
+        continue;
+      }
+      try {
+        if (addition.key().isPresent()) {
+          long key = addition.key().get();
+          ordering = ordering.with(key, releaser.order().nextPosition(key));
+        }
+        selected.add(addition);
+        members.put(addition.sequence(), addition.member());
+      } catch (BrokerException refusal) {
+        addition.outcome().completeExceptionally(refusal);
+      }
+    }
+    return new Attempt(
+        selected, new Register(Register.UNREAD, ordering, members), effects.time().nowMs());
+  }
+
+  /**
+   * Handles the receipt of an attempt.
+   *
+   * @param cacheable the anchor, if the attempt's register has all messages of the transaction
+   */
+  private Step<Boolean> added(
+      Attempt attempt, WriteReceipt receipt, Optional<TransactionState.Open> cacheable) {
+    List<MessageAddition> additions = attempt.additions();
+    TxHandle transaction = transactionOf(additions);
     if (!receipt.applied()) {
       return MultiMessageCoordinator.retry(transaction);
     }
-    releaser.update(transaction, after);
-    if (MultiMessageBatches.isHeld(receipt)) {
-      if (cacheable.isPresent() && after.members().size() <= MAX_CACHED_MESSAGES) {
-        cache.put(transaction, new CachedTransaction(cacheable.get(), after));
+    releaser.update(transaction, attempt.after());
+    List<MessageAddition> notHeld = new ArrayList<>();
+    for (int i = 0; i < additions.size(); i++) {
+      MessageAddition addition = additions.get(i);
+      if (MultiMessageBatches.isHeld(receipt, i, additions.size())) {
+        effects.spans().added(addition.message(), attempt.startMs());
+        addition.outcome().complete(new Added(addition.member().queue().queue(), false));
+      } else {
+        notHeld.add(addition);
       }
-      effects.spans().added(message, startMs);
-      return new Step.Complete<>(new Added(message.queue().queue(), false));
     }
-    // The message could not be held, because its hold id is taken. That happens if a forgotten
-    // transaction had the same key, and the store still remembers one of its delayed messages.
+    if (!notHeld.isEmpty()) {
+      return refuse(transaction, notHeld);
+    }
+    if (cacheable.isPresent() && attempt.after().members().size() <= MAX_CACHED_MESSAGES) {
+      cache.put(transaction, new CachedTransaction(cacheable.get(), attempt.after()));
+    }
+    return DONE;
+  }
+
+  /**
+   * Removes the rows of messages whose hold ids are taken. That happens if a forgotten transaction
+   * had the same key, and the store still remembers one of its delayed messages.
+   */
+  private static Step<Boolean> refuse(TxHandle transaction, List<MessageAddition> notHeld) {
     return new Step.Write<>(
-        MultiMessageBatches.remove(transaction, message.sequence()),
+        MultiMessageBatches.remove(transaction, sequencesOf(notHeld)),
         _ -> {
-          throw MultiMessageErrors.keyUsed(transaction.toString(), message.sequence());
+          for (MessageAddition addition : notHeld) {
+            addition
+                .outcome()
+                .completeExceptionally(
+                    MultiMessageErrors.keyUsed(transaction.toString(), addition.sequence()));
+          }
+          return DONE;
         });
   }
 
-  private static Bytes digest(MultiMessageEntry message) {
-    ByteBuffer body = message.body().duplicate();
-    byte[] topic = message.queue().topic().getBytes(UTF_8);
-    byte[] properties = message.properties().getBytes(UTF_8);
-    ByteBuffer all =
-        ByteBuffer.allocate(
-            2 * Integer.BYTES + topic.length + properties.length + body.remaining());
-    all.putInt(topic.length).put(topic).putInt(properties.length).put(properties).put(body);
-    return Bytes.wrap(HandleGenerator.shortDigest(all.array()));
+  private static TxHandle transactionOf(List<MessageAddition> additions) {
+    return additions.getFirst().message().transaction();
+  }
+
+  private static List<Integer> sequencesOf(List<MessageAddition> additions) {
+    return additions.stream().map(MessageAddition::sequence).toList();
   }
 }

@@ -18,7 +18,6 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.DecisionRequest;
-import io.escrowmq.tx.requests.MultiMessageEntry;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -109,32 +107,38 @@ final class MultiMessageBatches {
         .build();
   }
 
-  /** Returns the batch that holds one more message (row T4 in {@code docs/transactions.md}). */
-  WriteBatch add(MultiMessageEntry message, long registerVersion, MultiMessageRows.Register after) {
-    TxHandle transaction = message.transaction();
-    MultiMessageRows.Member member =
-        Objects.requireNonNull(after.members().get(message.sequence()));
+  /** Returns the batch that holds more messages (row T4 in {@code docs/transactions.md}). */
+  WriteBatch add(List<MessageAddition> additions, long registerVersion, OrderingState ordering) {
+    TxHandle transaction = additions.getFirst().message().transaction();
     List<Mutation> batch = preconditions(transaction, registerVersion);
-    Collections.addAll(
-        batch,
-        putRegister(transaction, after.ordering()),
-        new Mutation.Put(
-            MultiMessageRows.TABLE,
-            MultiMessageRows.memberKey(transaction, message.sequence()),
-            member.encode()),
-        new Mutation.Hold(
-            handleGenerator.member(transaction, message.sequence()),
-            message.queue(),
-            message.message(),
-            HoldKind.MEMBER,
-            Mutation.Hold.NEVER,
-            attributes(transaction, message.sequence())));
+    batch.add(putRegister(transaction, ordering));
+    for (MessageAddition addition : additions) {
+      batch.add(
+          new Mutation.Put(
+              MultiMessageRows.TABLE,
+              MultiMessageRows.memberKey(transaction, addition.sequence()),
+              addition.member().encode()));
+    }
+    for (MessageAddition addition : additions) {
+      batch.add(
+          new Mutation.Hold(
+              handleGenerator.member(transaction, addition.sequence()),
+              addition.message().queue(),
+              addition.message().message(),
+              HoldKind.MEMBER,
+              Mutation.Hold.NEVER,
+              attributes(transaction, addition.sequence())));
+    }
     return new WriteBatch(batch, Optional.empty());
   }
 
-  /** Whether an applied batch of {@link #add} has created the message's hold. */
-  static boolean isHeld(WriteReceipt receipt) {
-    return receipt.outcomes().getLast().result() == Outcome.Result.APPLIED;
+  /**
+   * Whether an applied batch of {@link #add} with {@code count} messages has created the hold at
+   * the index.
+   */
+  static boolean isHeld(WriteReceipt receipt, int index, int count) {
+    return receipt.outcome(receipt.outcomes().size() - count + index).result()
+        == Outcome.Result.APPLIED;
   }
 
   private static List<Mutation> preconditions(TxHandle transaction, long registerVersion) {
@@ -162,9 +166,10 @@ final class MultiMessageBatches {
         MultiMessageRows.TABLE, MultiMessageRows.memberKey(transaction, sequence));
   }
 
-  /** Returns the batch that deletes the row of a message that could not be held. */
-  static WriteBatch remove(TxHandle transaction, int sequence) {
-    return WriteBatch.of(deleteMember(transaction, sequence));
+  /** Returns the batch that deletes the rows of messages that could not be held. */
+  static WriteBatch remove(TxHandle transaction, List<Integer> sequences) {
+    return new WriteBatch(
+        sequences.stream().map(it -> deleteMember(transaction, it)).toList(), Optional.empty());
   }
 
   /** Returns the sequence numbers that a commit names but that were never added. */

@@ -62,6 +62,7 @@ public final class MultiMessageCoordinator {
   private final KeyedSerialExecutor serialExecutor = new KeyedSerialExecutor();
   private final OrderedReleaser releaser;
   private final MultiMessageAppender appender;
+  private final AdditionBatcher batcher;
   private final UndecidedKeyScanner keyScanner;
 
   /**
@@ -88,6 +89,7 @@ public final class MultiMessageCoordinator {
     this.releaser = new OrderedReleaser(storage, batches, effects, events);
     this.appender =
         new MultiMessageAppender(storage, handleGenerator, stateMachine, effects, loop, releaser);
+    this.batcher = new AdditionBatcher(serialExecutor, appender);
     this.keyScanner = new UndecidedKeyScanner(storage, new CursorCipher(handleGenerator));
   }
 
@@ -125,8 +127,7 @@ public final class MultiMessageCoordinator {
    */
   public CompletionStage<Added> openAndAdd(
       OpenRequest request, MultiMessageEntry message, boolean ordered) {
-    return serialExecutor.submit(
-        message.transaction(), () -> appender.openAndAdd(request, message, ordered));
+    return batcher.submit(MessageAddition.of(Optional.of(request), message, ordered));
   }
 
   /**
@@ -134,7 +135,7 @@ public final class MultiMessageCoordinator {
    * call.
    */
   public CompletionStage<Added> add(MultiMessageEntry message) {
-    return serialExecutor.submit(message.transaction(), () -> appender.add(message));
+    return batcher.submit(MessageAddition.of(Optional.empty(), message, false));
   }
 
   /**

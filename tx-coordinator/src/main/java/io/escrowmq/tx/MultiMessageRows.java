@@ -38,6 +38,7 @@ final class MultiMessageRows {
 
   private static final byte VERSION = 1;
   private static final int PAGE_ROWS = 1000;
+  private static final int MAX_LOOKUPS = 16;
   private static final int DIGEST_BYTES = 16;
   private static final int FIXED_BYTES = 1 + Long.BYTES + Integer.BYTES + DIGEST_BYTES;
   private static final int MEMBER_KEY_BYTES = HoldId.BYTES + Integer.BYTES;
@@ -93,13 +94,6 @@ final class MultiMessageRows {
 
     static final Register EMPTY =
         new Register(Mutation.Require.ABSENT, OrderingState.NONE, Collections.emptySortedMap());
-
-    /** Returns the register after the addition of a message. */
-    Register with(int sequence, Member member, OrderingState newOrdering) {
-      SortedMap<Integer, Member> all = new TreeMap<>(members);
-      all.put(sequence, member);
-      return new Register(UNREAD, newOrdering, all);
-    }
   }
 
   /**
@@ -133,14 +127,19 @@ final class MultiMessageRows {
         .orElse(Register.EMPTY);
   }
 
-  /** Reads the register row, and only the message with the sequence number. Blocks. */
-  Register read(TxHandle transaction, int sequence) {
+  /** Reads the register row, and at least the messages with the sequence numbers. Blocks. */
+  Register read(TxHandle transaction, List<Integer> sequences) {
+    if (sequences.size() > MAX_LOOKUPS) {
+      return read(transaction);
+    }
     Register header = header(transaction);
     SortedMap<Integer, Member> members = new TreeMap<>();
-    storage
-        .tables()
-        .get(TABLE, memberKey(transaction, sequence))
-        .ifPresent(row -> members.put(sequence, Member.decode(row.value())));
+    for (int sequence : sequences) {
+      storage
+          .tables()
+          .get(TABLE, memberKey(transaction, sequence))
+          .ifPresent(row -> members.put(sequence, Member.decode(row.value())));
+    }
     return new Register(header.version(), header.ordering(), members);
   }
 
