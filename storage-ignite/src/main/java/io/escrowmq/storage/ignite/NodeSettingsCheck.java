@@ -9,8 +9,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -19,6 +22,20 @@ import tools.jackson.databind.JsonNode;
  * thread-safe.
  */
 final class NodeSettingsCheck {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSettingsCheck.class);
+
+  /**
+   * Lets a write's replication outlast the start of a node. A failed replication blocks its commit
+   * (IGNITE-27089).
+   */
+  private static final long MIN_RAFT_RETRY_MS = 50_000;
+
+  /**
+   * The default of {@code replication.rpcTimeoutMillis}, after which a rollback releases its locks
+   * although its writes are still being retried (source: {@code TxCleanupRequestHandler}).
+   */
+  private static final long RPC_TIMEOUT_MS = 60_000;
 
   private static final Set<String> PERSISTENT_ENGINES = Set.of("aipersist", "rocksdb");
 
@@ -106,6 +123,9 @@ final class NodeSettingsCheck {
                 .map(found -> found.path("engine").asString("unknown"))
                 .findFirst()
                 .orElse("");
+        if (!engine.isEmpty()) {
+          raftRetryWarning(name, settings).ifPresent(LOG::warn);
+        }
         settingsById.put(
             unread.remove(name),
             new NodeSettings(name, settings.at("/raft/fsync").asBoolean(false), engine));
@@ -113,6 +133,20 @@ final class NodeSettingsCheck {
     } catch (IOException e) {
       errors.add(url + ": " + IgniteFailures.describe(e));
     }
+  }
+
+  /**
+   * The setting is no reason to refuse writes, because a refusal would cause the outage that the
+   * setting prevents.
+   */
+  static Optional<String> raftRetryWarning(String node, JsonNode settings) {
+    long retryMs = settings.at("/raft/retryTimeoutMillis").asLong(0);
+    return retryMs >= MIN_RAFT_RETRY_MS && retryMs < RPC_TIMEOUT_MS
+        ? Optional.empty()
+        : Optional.of(
+            ("Ignite's node %s has raft.retryTimeoutMillis=%s, so a shard can stay unavailable after a node restarts."
+                    + " Set ignite.raft.retryTimeoutMillis=%s on that node and restart it.")
+                .formatted(node, retryMs, MIN_RAFT_RETRY_MS));
   }
 
   private void check(NodeSettings node) {

@@ -36,6 +36,7 @@ final class CommitProxy implements AutoCloseable {
     WRITE_REDO,
     COMMIT,
     INSERT_MESSAGES,
+    WRITE_MUTABLE_ROWS,
     COMMIT_MUTABLE_ROWS,
     DELETE_TOMBSTONES
   }
@@ -121,6 +122,7 @@ final class CommitProxy implements AutoCloseable {
       case INSERT_MESSAGES ->
           operation == ClientOp.TUPLE_INSERT_ALL
               || (operation == ClientOp.TUPLE_UPSERT_ALL && isAutoCommit(request));
+      case WRITE_MUTABLE_ROWS -> operation == ClientOp.TUPLE_UPSERT_ALL && !isAutoCommit(request);
       case COMMIT_MUTABLE_ROWS -> operation == ClientOp.TX_COMMIT && hasRows;
       case DELETE_TOMBSTONES -> operation == ClientOp.TUPLE_DELETE_ALL_EXACT;
     };

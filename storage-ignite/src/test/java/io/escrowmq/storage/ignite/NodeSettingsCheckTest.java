@@ -68,6 +68,21 @@ class NodeSettingsCheckTest {
     assertThat(check.run().dataNodes()).isOne();
   }
 
+  @Test
+  void raftRetriesThatEndTooEarlyOrTooLateCauseAWarning() {
+    assertThat(warningForRetries(10_000))
+        .contains("node a", "=10000", "Set ignite.raft.retryTimeoutMillis=50000");
+    assertThat(warningForRetries(50_000)).isEmpty();
+    assertThat(warningForRetries(60_000)).contains("=60000");
+  }
+
+  private static String warningForRetries(long retryMs) {
+    return NodeSettingsCheck.raftRetryWarning(
+            "a",
+            JsonMapper.shared().valueToTree(Map.of("raft", Map.of("retryTimeoutMillis", retryMs))))
+        .orElse("");
+  }
+
   private String startNode(String name) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -50,8 +50,8 @@ public final class DevIgnite implements AutoCloseable {
   /**
    * Starts a cluster, which takes about ten processor seconds for each node.
    *
-   * @param settings node settings in HOCON, relative to {@code ignite}, such as {@code
-   *     raft.fsync=false}
+   * @param settings further node settings in HOCON, relative to {@code ignite}, such as {@code
+   *     rest.dualProtocol=true}
    * @throws IllegalStateException if Ignite has not been downloaded, or a node does not start
    */
   public static DevIgnite start(int nodes, String... settings) {

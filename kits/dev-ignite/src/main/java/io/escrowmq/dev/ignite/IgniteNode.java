@@ -46,7 +46,7 @@ final class IgniteNode {
 
   /**
    * Writes a configuration with little memory and few threads, because all nodes share one machine.
-   * The given settings override the defaults.
+   * Ignite refuses further settings that repeat a key.
    */
   void configure(List<IgniteNode> members, List<String> settings) throws IOException {
     List<String> seeds =
@@ -64,6 +64,7 @@ final class IgniteNode {
           clientConnector { port = %s, listenAddresses = ["127.0.0.1"] }
           rest.port = %s
           raft.fsync = true
+          raft.retryTimeoutMillis = 50000
           raft.disruptor { stripes = 2, logManagerStripes = 1 }
           storage.profiles.default { engine = aipersist, sizeBytes = 536870912 }
           storage.engines.aipersist.checkpoint { checkpointThreads = 1, compactionThreads = 1 }
