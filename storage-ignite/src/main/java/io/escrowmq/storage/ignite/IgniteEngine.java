@@ -77,7 +77,8 @@ final class IgniteEngine implements AutoCloseable {
     LastCommitFile file =
         new LastCommitFile(settings.directory(), options.schema() + "." + options.store());
     this.rewinds = new RewindDetector(file, claim.observed, caches.heads(), time);
-    StoreSession session = new StoreSession(cluster.connection(), reader, queries);
+    RedoLog redoLog = new RedoLog(cluster.connection(), options.store());
+    StoreSession session = new StoreSession(cluster.connection(), reader, queries, redoLog);
     GroupCommitter committer =
         new GroupCommitter(session, reader, caches, rewinds, claim.leaseCheck);
     committer.open(claim.ownerCheck);
@@ -94,14 +95,7 @@ final class IgniteEngine implements AutoCloseable {
         new IgniteMaintenance(
             cluster,
             health,
-            new IgniteRetention(
-                reader,
-                caches,
-                jobs,
-                health,
-                settings,
-                clock,
-                new RedoLog(cluster.connection(), options.store())),
+            new IgniteRetention(reader, caches, jobs, health, settings, clock, redoLog),
             new IgniteLog(reader, caches.withoutTail(), receipts, health::health),
             () -> StoreStatistics.of(health.counters(), caches.heads(), caches.tail(), jobs),
             stalls);

@@ -74,7 +74,7 @@ final class RowSender {
     changes
         .deletes()
         .forEach((table, keys) -> {
-          if (Tombstones.areUsedIn(table)) {
+          if (TombstoneRows.areUsedIn(table)) {
             upsert(transaction, table, tombstones(table, keys));
           }
         });
@@ -91,7 +91,7 @@ final class RowSender {
                 IgniteFailures.await(
                     timeoutMs,
                     () ->
-                        Tombstones.areUsedIn(table)
+                        TombstoneRows.areUsedIn(table)
                             ? connection
                                 .view(table)
                                 .deleteAllExactAsync(null, tombstones(table, keys))
@@ -109,7 +109,7 @@ final class RowSender {
   }
 
   private static List<Tuple> tombstones(IgniteTable table, List<Tuple> keys) {
-    return keys.stream().map(key -> Tombstones.forKey(table, key)).toList();
+    return keys.stream().map(key -> TombstoneRows.forKey(table, key)).toList();
   }
 
   private static List<List<Tuple>> requests(List<Tuple> rows) {

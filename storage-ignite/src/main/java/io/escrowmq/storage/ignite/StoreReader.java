@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Outside a snapshot, {@link #get} returns the newest committed row. All other reads use the
  * client's observable timestamp: they see every commit of this client, but can miss the last
- * seconds of other clients until {@link #catchUp} is called. Lookups omit {@link Tombstones}; a
+ * seconds of other clients until {@link #catchUp} is called. Lookups omit {@link TombstoneRows}; a
  * query must exclude them itself.
  */
 final class StoreReader {
@@ -74,7 +74,7 @@ final class StoreReader {
                 timeoutMs(),
                 () ->
                     connection.view(table).getAsync(snapshot, key).thenApply(Optional::ofNullable)))
-        .filter(row -> !Tombstones.isTombstone(table, row));
+        .filter(row -> !TombstoneRows.isTombstone(table, row));
   }
 
   /** Returns the rows that exist, in the order of their keys. */
@@ -93,7 +93,7 @@ final class StoreReader {
                     timeoutMs() + StoreSession.TIMEOUT_MS_PER_ROW * keys.size(),
                     () -> connection.view(table).getAllAsync(reader.snapshot, keys))
                 .stream()
-                .filter(row -> row != null && !Tombstones.isTombstone(table, row))
+                .filter(row -> row != null && !TombstoneRows.isTombstone(table, row))
                 .toList()));
   }
 

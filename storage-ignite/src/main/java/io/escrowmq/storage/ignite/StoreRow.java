@@ -37,10 +37,11 @@ record StoreRow(
     if (row == null) {
       return new StoreRow("", 0, "", 0, 0, counters, null);
     }
-    if (row.intValue("format_version") > FORMAT) {
+    int format = row.intValue("format_version");
+    if (format < 1 || format > FORMAT) {
       throw StorageException.fatal(
-          "the store has the format %s, and this plug-in knows only the formats up to %s"
-              .formatted(row.intValue("format_version"), FORMAT),
+          "the store has the format %s, and this plug-in knows only the formats 1 to %s"
+              .formatted(format, FORMAT),
           "Install the version of the plug-in that last wrote to the store.");
     }
     counters.lastGroup = row.longValue("group_no");

@@ -47,11 +47,12 @@ final class StoreSession {
   private @Nullable StoreRow inDoubt;
   private @Nullable StoreRow foreign;
 
-  StoreSession(IgniteConnection connection, StoreReader reader, LockingQueries queries) {
+  StoreSession(
+      IgniteConnection connection, StoreReader reader, LockingQueries queries, RedoLog redoLog) {
     this.queries = queries;
     this.connection = connection;
     this.reader = reader;
-    this.redoLog = new RedoLog(connection, reader.store());
+    this.redoLog = redoLog;
   }
 
   /** Returns the newest row that this session is known to have committed. */
@@ -81,9 +82,9 @@ final class StoreSession {
         BASE_TIMEOUT_MS,
         transaction -> {
           RecordView<Tuple> view = connection.view(MQ_STORE);
-          // A write request that matches no row: see IgniteConnection.inTransaction.
-          Tuple absent = StoreRow.of(null).ownedBy(id, -1).toTuple(reader.store());
-          boolean _ = IgniteFailures.await(() -> view.deleteExactAsync(transaction, absent));
+          // The first request must be a write: see IgniteConnection.inTransaction.
+          boolean _ =
+              IgniteFailures.await(() -> connection.emptyWrite(transaction, reader.store()));
           StoreRow found =
               StoreRow.of(
                   IgniteFailures.await(

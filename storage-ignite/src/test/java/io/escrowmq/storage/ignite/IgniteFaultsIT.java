@@ -156,6 +156,29 @@ class IgniteFaultsIT {
     }
   }
 
+  @Test
+  void aLockOnTheRedoLogRefusesWritesAndDegradesTheHealth() {
+    try (Storage storage = store.open()) {
+      boolean _ =
+          admin.inTransaction(
+              new TransactionOptions(),
+              transaction -> {
+                var _ =
+                    admin.query(
+                        transaction, LONG.toMillis(), "select /*+ no_index */ part from mq_redo");
+                assertThatThrownBy(append(storage, "refused")::join)
+                    .hasCauseInstanceOf(StorageException.Overloaded.class);
+                TestStore.awaitHealth(
+                    storage, health -> health.state() == StorageHealth.State.DEGRADED);
+                transaction.commit();
+                return true;
+              });
+      append(storage, "m0").join();
+
+      assertThat(texts(storage)).containsExactly("m0");
+    }
+  }
+
   /** Ignite responds to such a commit without an error. */
   @Test
   void aCommitThatArrivesAfterTheTimeoutIsRepeated() {
@@ -198,8 +221,12 @@ class IgniteFaultsIT {
     }
   }
 
+  /**
+   * A delay of WRITE_MUTABLE_ROWS is no pause: the writer keeps locking the store's row until its
+   * server closes the shard.
+   */
   @ParameterizedTest
-  @EnumSource(from = "INSERT_MESSAGES")
+  @EnumSource(names = {"INSERT_MESSAGES", "COMMIT_MUTABLE_ROWS", "DELETE_TOMBSTONES"})
   void theSuccessorCompletesAGroupAndLateRequestsChangeNothing(Step step) {
     HoldId id = new HoldId(1, 1);
     Bytes key = Bytes.utf8("k");
@@ -471,7 +498,11 @@ class IgniteFaultsIT {
     StoreCaches caches = new StoreCaches(0, new StoredDecisions());
     GroupCommitter committer =
         new GroupCommitter(
-            new StoreSession(admin, new StoreReader(admin, name), new LockingQueries(admin)),
+            new StoreSession(
+                admin,
+                new StoreReader(admin, name),
+                new LockingQueries(admin),
+                new RedoLog(admin, name)),
             failing,
             caches,
             new RewindDetector(
@@ -537,10 +568,12 @@ class IgniteFaultsIT {
     sharded.share().close();
     assertThatThrownBy(sharded::open).hasMessageContaining("has shards");
 
-    admin
-        .view(MQ_STORE)
-        .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("format_version", 3));
-    assertThatThrownBy(store::open).hasMessageContaining("has the format 3");
+    for (int format : List.of(0, 3)) {
+      admin
+          .view(MQ_STORE)
+          .upsert(null, admin.view(MQ_STORE).get(null, storeKey()).set("format_version", format));
+      assertThatThrownBy(store::open).hasMessageContaining("has the format " + format);
+    }
   }
 
   @Test

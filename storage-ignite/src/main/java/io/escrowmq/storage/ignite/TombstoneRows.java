@@ -9,7 +9,7 @@ import org.apache.ignite.table.Tuple;
  * Rows that stand for a deletion, in the tables whose keys can be used again. A request that
  * deletes only a tombstone is harmless however late it arrives, so the request needs no fence.
  */
-final class Tombstones {
+final class TombstoneRows {
 
   /** The mandatory columns of each table. The first column is 0 only in a tombstone. */
   private static final Map<IgniteTable, Tuple> COLUMNS =
@@ -23,7 +23,7 @@ final class Tombstones {
                   .set("decided_ms", 0L),
           IgniteTable.MQ_HOLD, holdColumns());
 
-  private Tombstones() {}
+  private TombstoneRows() {}
 
   static boolean areUsedIn(IgniteTable table) {
     return COLUMNS.containsKey(table);
