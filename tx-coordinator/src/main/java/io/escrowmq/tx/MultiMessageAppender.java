@@ -5,6 +5,8 @@ import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.JointServices.OpenRequest;
 import io.escrowmq.spi.protocol.JointServices.Opened;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
@@ -63,7 +65,7 @@ final class MultiMessageAppender {
   /**
    * The stored state from which messages are added.
    *
-   * @param register if it was read, it may lack the messages with other sequence numbers
+   * @param register if it was read, it lacks the messages with other sequence numbers
    * @param repeated the sequence numbers whose stored message equals the message to add
    */
   private record AddState(TransactionState known, Register register, Set<Integer> repeated) {}
@@ -99,7 +101,7 @@ final class MultiMessageAppender {
   CompletionStage<Opened> open(OpenRequest request, TxHandle handle) {
     long nowMs = effects.time().nowMs();
     HalfMessage half = anchorOf(request, nowMs);
-    TransactionStateMachine.Held held = stateMachine.hold(half, handle, nowMs);
+    TransactionStateMachine.Held held = holdAnchor(half, handle, nowMs);
     return storage
         .write(held.batch())
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
@@ -153,7 +155,7 @@ final class MultiMessageAppender {
     }
     HalfMessage half = anchorOf(request, attempt.startMs());
     TransactionStateMachine.Held held =
-        stateMachine.hold(half, transactionOf(additions), attempt.startMs());
+        holdAnchor(half, transactionOf(additions), attempt.startMs());
     WriteBatch first =
         batches.add(attempt.additions(), Mutation.Require.ABSENT, attempt.after().ordering());
     return storage
@@ -166,6 +168,14 @@ final class MultiMessageAppender {
                     attempt,
                     receipt,
                     opened.repeated() ? Optional.empty() : Optional.of(held.open())));
+  }
+
+  /** A committed transaction may wait for longer than the store remembers its anchor. */
+  private TransactionStateMachine.Held holdAnchor(HalfMessage half, TxHandle handle, long nowMs) {
+    if (releaser.order().isCommitted(handle)) {
+      throw MultiMessageErrors.decided(half.uniqueKey().orElseThrow(), Decision.COMMIT);
+    }
+    return stateMachine.hold(half, handle, nowMs);
   }
 
   private static HalfMessage anchorOf(OpenRequest request, long nowMs) {
@@ -222,29 +232,39 @@ final class MultiMessageAppender {
     // An earlier attempt may have been applied although its write failed.
     releaser.update(transaction, register);
     Set<Integer> repeated = new HashSet<>();
+    SortedMap<Integer, MultiMessageRows.Member> members = new TreeMap<>();
     for (MessageAddition addition : additions) {
       MultiMessageRows.Member same = register.members().get(addition.sequence());
-      if (same != null
-          && (same.digest().equals(addition.member().digest()) || isHeld(addition.message()))) {
-        repeated.add(addition.sequence());
+      if (same == null) {
+        continue;
       }
+      heldMember(addition.message())
+          .ifPresent(held -> {
+            members.put(addition.sequence(), same);
+            if (same.digest().equals(addition.member().digest())
+                || RepeatedAddCheck.repeats(addition.message(), held.message())) {
+              repeated.add(addition.sequence());
+            }
+          });
     }
-    return new AddState(known, register, repeated);
+    return new AddState(
+        known, new Register(register.version(), register.ordering(), members), repeated);
   }
 
-  private boolean isHeld(MultiMessageEntry message) {
+  /** A message's row does not prove its hold, because {@link #refuse} may have failed. */
+  private Optional<HeldMessage> heldMember(MultiMessageEntry message) {
     return storage
         .escrow()
         .get(handleGenerator.member(message.transaction(), message.sequence()))
-        .filter(held -> RepeatedAddCheck.repeats(message, held.message()))
-        .isPresent();
+        .filter(held -> held.entry().kind() == HoldKind.MEMBER);
   }
 
   private Step<Boolean> nextStep(List<MessageAddition> additions, AddState state) {
     MultiMessageEntry message = additions.getFirst().message();
     String id = message.transaction().toString();
     if (state.known() instanceof TransactionState.Decided it) {
-      throw MultiMessageErrors.decided(id, it.decision());
+      throw MultiMessageErrors.decided(
+          additions.getFirst().opening().map(OpenRequest::key).orElse(id), it.decision());
     }
     TransactionState.Open anchor = MultiMessageCoordinator.anchor(id, state.known());
     if (!anchor.attributes().producerGroup().equals(message.producerGroup())) {

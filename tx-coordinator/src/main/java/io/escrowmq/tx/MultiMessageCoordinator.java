@@ -108,7 +108,8 @@ public final class MultiMessageCoordinator {
 
   /** Opens a transaction, or returns the one that is already open under this key. */
   public CompletionStage<Opened> open(OpenRequest request) {
-    return appender.open(request, handleOf(request));
+    TxHandle handle = handleOf(request);
+    return GuardedStages.guarded(() -> appender.open(request, handle));
   }
 
   /**

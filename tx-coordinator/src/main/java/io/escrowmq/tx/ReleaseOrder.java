@@ -129,6 +129,11 @@ final class ReleaseOrder implements OrderingWaits {
     return entries.containsKey(handle);
   }
 
+  synchronized boolean isCommitted(TxHandle handle) {
+    Entry entry = entries.get(handle);
+    return entry != null && entry.state().isCommitted();
+  }
+
   /** Whether an earlier transaction with one of this transaction's keys still has held messages. */
   synchronized boolean mustWait(TxHandle handle) {
     Entry entry = entries.get(handle);

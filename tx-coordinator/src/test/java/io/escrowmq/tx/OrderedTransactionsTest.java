@@ -92,6 +92,11 @@ final class OrderedTransactionsTest {
     scene.storage().maintenance().retain();
     scene.restart();
     assertThat(scene.hold(parked).kind()).isEqualTo(HoldKind.PARKED);
+    assertThat(
+            List.of(
+                joint.open(Scene.GROUP, "waiting"),
+                JointScene.answer(joint.addOrdered("waiting", 0, "ann", 0))))
+        .containsOnly(MultiMessageErrors.decided("waiting", Decision.COMMIT).getMessage());
     assertThat(scene.storage().escrow().status(waiting.holdId())).isEqualTo(HoldStatus.UNKNOWN);
     assertThat(joint.rollback(waiting)).isInstanceOf(Ended.Conflict.class);
     assertThat(joint.released()).isEmpty();

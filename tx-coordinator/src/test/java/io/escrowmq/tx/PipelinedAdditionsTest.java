@@ -139,18 +139,26 @@ final class PipelinedAdditionsTest {
 
   @Test
   void aMessageWhoseHoldIdIsTakenIsRefusedAlone() {
-    Scene.await(
-        joint.addOrdered("reused", 2, "ann", scene.time.nowMs() + Duration.ofDays(60).toMillis()));
-    TxHandle transaction = joint.handleOf("reused");
-    commitAll(transaction);
-    scene.pass(Duration.ofDays(30));
-    scene.storage().maintenance().retain();
+    TxHandle transaction = forgottenWithDelayedMessage();
 
     assertThat(pipeline(4, i -> joint.addOrdered("reused", i, "ann", 0)))
         .containsExactly(
             NEW, NEW, MultiMessageErrors.keyUsed(transaction.toString(), 2).getMessage(), NEW);
     commitAll(transaction);
     assertThat(joint.released()).containsExactly("reused/0", "reused/1", "reused/3");
+  }
+
+  @Test
+  void aMessageWhoseHoldIdIsTakenIsNoRepetitionAfterAFailedCleanup() {
+    TxHandle transaction = forgottenWithDelayedMessage();
+    refusedWrite = 4;
+    assertThat(pipeline(3, i -> joint.addOrdered("reused", i, "ann", 0)))
+        .containsExactly(NEW, NEW, refusal.getMessage());
+
+    assertThat(JointScene.answer(joint.addOrdered("reused", 2, "ann", 0)))
+        .isEqualTo(MultiMessageErrors.keyUsed(transaction.toString(), 2).getMessage());
+    commitAll(transaction);
+    assertThat(joint.released()).containsExactly("reused/0", "reused/1");
   }
 
   @Test
@@ -166,6 +174,16 @@ final class PipelinedAdditionsTest {
     return joint
         .joint()
         .add(JointScene.message(Scene.GROUP, transaction, sequence, Scene.QUEUE, body, 0));
+  }
+
+  private TxHandle forgottenWithDelayedMessage() {
+    Scene.await(
+        joint.addOrdered("reused", 2, "ann", scene.time.nowMs() + Duration.ofDays(60).toMillis()));
+    TxHandle transaction = joint.handleOf("reused");
+    commitAll(transaction);
+    scene.pass(Duration.ofDays(30));
+    scene.storage().maintenance().retain();
+    return transaction;
   }
 
   private void commitAll(TxHandle transaction) {
