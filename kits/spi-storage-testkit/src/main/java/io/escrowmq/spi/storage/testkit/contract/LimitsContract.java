@@ -70,6 +70,23 @@ public abstract class LimitsContract extends StorageContract {
   }
 
   @Test
+  void oneBatchHoldsTheMessagesOfTheLargestTransaction() {
+    List<Mutation> holds = new ArrayList<>();
+    List<Mutation> releases = new ArrayList<>();
+    List<String> sent = new ArrayList<>();
+    for (int i = 1; i <= 1_024; i++) {
+      sent.add("m" + i);
+      Collections.addAll(holds, putOf("k" + i, "row"), holdOf(id(i), ORDERS, "m" + i));
+      releases.add(new Mutation.Release(id(i)));
+    }
+
+    apply(holds.toArray(Mutation[]::new));
+    assertThat(texts(ORDERS)).isEmpty();
+    apply(releases.toArray(Mutation[]::new));
+    assertThat(texts(ORDERS)).isEqualTo(sent);
+  }
+
+  @Test
   void tooManyBytesAreRefusedAndTheMostAreTaken() {
     Mutation append = new Mutation.Append(ORDERS, SampleMessages.sized(ORDERS, MEBIBYTE));
     List<Mutation> tooLarge = new ArrayList<>(Collections.nCopies(16, append));
