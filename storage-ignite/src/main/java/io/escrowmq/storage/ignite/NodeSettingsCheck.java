@@ -144,7 +144,7 @@ final class NodeSettingsCheck {
     return retryMs >= MIN_RAFT_RETRY_MS && retryMs < RPC_TIMEOUT_MS
         ? Optional.empty()
         : Optional.of(
-            ("Ignite's node %s has raft.retryTimeoutMillis=%s, so a shard can stay unavailable after a node restarts."
+            ("Ignite's node %s has raft.retryTimeoutMillis=%s, which is not safe for a failover."
                     + " Set ignite.raft.retryTimeoutMillis=%s on that node and restart it.")
                 .formatted(node, retryMs, MIN_RAFT_RETRY_MS));
   }
