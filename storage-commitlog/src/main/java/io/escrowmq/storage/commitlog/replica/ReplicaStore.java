@@ -380,7 +380,7 @@ public final class ReplicaStore implements AutoCloseable {
       if (own) {
         // An earlier chunk was lost, so this chunk and all following ones start beyond the end of
         // the log.
-        output.markLostFrom(chunk.from());
+        output.markLost(chunk);
         onProposalFailed(chunk.epoch());
       }
       engine.commit(appliedEntry);

@@ -102,9 +102,14 @@ final class ReplicatingOutput implements LogOutput {
     return leadership != null;
   }
 
-  /** Records that no proposal from this position on will take effect. */
-  void markLostFrom(long position) {
-    lostFromPosition = Math.min(lostFromPosition, position);
+  /**
+   * Records that a proposed chunk will not take effect. Members skip all chunks behind the gap. An
+   * empty chunk leaves no gap, so the next chunk can still take effect.
+   */
+  void markLost(LogChunk chunk) {
+    if (chunk.to() > chunk.from()) {
+      lostFromPosition = Math.min(lostFromPosition, chunk.from());
+    }
   }
 
   /** Returns whether this member created the chunk during its last leadership in this process. */
@@ -301,7 +306,7 @@ final class ReplicatingOutput implements LogOutput {
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof LogConsensus.Refused) {
-      markLostFrom(chunk.from());
+      markLost(chunk);
     }
     proposer.onFailure().accept(proposer.epoch());
   }

@@ -40,6 +40,8 @@ final class ReplicaFixture implements AutoCloseable {
     NONE,
     /** The proposal is never queued. */
     REFUSED,
+    /** The proposal is never queued, and the leader is notified during its next proposal. */
+    REFUSED_LATE,
     /** The proposal is committed, but the leader is not notified. */
     AGREED_SILENTLY,
     /** The proposal is lost, and the leader is not notified. */
@@ -163,6 +165,7 @@ final class ReplicaFixture implements AutoCloseable {
 
   private final class MemoryAgreement implements LogConsensus {
     private final long epoch;
+    private CompletableFuture<Void> lateRefusal = new CompletableFuture<>();
 
     MemoryAgreement(long epoch) {
       this.epoch = epoch;
@@ -171,6 +174,11 @@ final class ReplicaFixture implements AutoCloseable {
     @Override
     public CompletionStage<?> agree(LogChunk piece) {
       Fault fault = Optional.ofNullable(faults.poll()).orElse(Fault.NONE);
+      lateRefusal.completeExceptionally(new Refused("not queued"));
+      if (fault == Fault.REFUSED_LATE) {
+        lateRefusal = new CompletableFuture<>();
+        return lateRefusal;
+      }
       if (fault == Fault.REFUSED || !entries.isNewest(epoch)) {
         return CompletableFuture.failedStage(new Refused("not queued"));
       }

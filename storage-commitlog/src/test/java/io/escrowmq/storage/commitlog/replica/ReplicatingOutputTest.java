@@ -50,7 +50,19 @@ final class ReplicatingOutputTest {
     }
   }
 
-  private ReplicaFixture lead(Duration commitTime) {
+  @Test
+  void aWriteBehindTheRefusedEmptyChunkOfANewLeaderIsAcknowledged() {
+    try (ReplicaFixture leader = lead(Duration.ZERO, ReplicaFixture.Fault.REFUSED_LATE)) {
+      CompletableFuture<?> write =
+          leader.termStorage().write(WriteBatch.of(append())).toCompletableFuture();
+
+      assertThat(write).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(leader.store().failure()).isEmpty();
+      assertThat(leader.store().reads().log().bounds(RandomWorkload.ORDERS).max()).isOne();
+    }
+  }
+
+  private ReplicaFixture lead(Duration commitTime, ReplicaFixture.Fault... faults) {
     StorageSettings settings =
         StorageSettings.defaults(directory)
             .withOptions(
@@ -65,6 +77,7 @@ final class ReplicatingOutputTest {
             new StorageContext(time, Disk.real()),
             entries,
             _ -> time.advance(commitTime));
+    leader.expect(faults);
     leader.lead();
     return leader;
   }
