@@ -169,7 +169,8 @@ public final class ReplicaStore implements AutoCloseable {
       return false;
     }
     if (output.isEndedBy(entry.epoch())) {
-      onEngine(this::dropUncommittedBatches);
+      // The entry of another epoch proves that the pending batches can never be committed.
+      onEngine(() -> dropPendingBatches(ReplicatingOutput.notLeader()));
     }
     boolean takesEffect = chunk.epoch() == entry.epoch() && chunk.from() == last.end();
     if (takesEffect) {
@@ -203,6 +204,7 @@ public final class ReplicaStore implements AutoCloseable {
           "the log ends at " + end() + ", but the committed entries end at " + last.end());
     }
     onEngine(() -> {
+      stepDown(); // discards the queued frames of a previous epoch
       engine.dropAfter(NOTHING, ReplicatingOutput.notLeader());
       engine.resetToApplied();
       long storeId = engine.segments().storeId();
@@ -261,7 +263,8 @@ public final class ReplicaStore implements AutoCloseable {
       throw new IllegalArgumentException(
           "the log chunk begins at " + chunk.from() + ", beyond the end of this log at " + end());
     }
-    onEngine(this::dropUncommittedBatches);
+    // The fetched log may contain the pending batches.
+    onEngine(() -> dropPendingBatches(unknownOutcome()));
     List<LogFrame> frames = write(chunk, true);
     onEngine(() -> replay(frames, last));
   }
@@ -424,14 +427,11 @@ public final class ReplicaStore implements AutoCloseable {
     return frames;
   }
 
-  /**
-   * Fails the uncommitted batches that this member accepted as the leader. Another member is the
-   * leader, so they can never be committed.
-   */
-  private void dropUncommittedBatches() {
+  /** Fails the batches that this member proposed as the leader, and has not applied. */
+  private void dropPendingBatches(StorageException cause) {
     if (output.hasPendingEpoch()) {
       stepDown();
-      engine.dropAfter(NOTHING, ReplicatingOutput.notLeader());
+      engine.dropAfter(NOTHING, cause);
       engine.resetToApplied();
       output.clearPendingEpoch();
     }

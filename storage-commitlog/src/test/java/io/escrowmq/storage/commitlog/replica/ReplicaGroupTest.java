@@ -189,6 +189,53 @@ class ReplicaGroupTest {
     }
   }
 
+  @Test
+  void aReelectedLeaderDoesNotProposeTheFramesOfItsPreviousEpoch() {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      RandomWorkload.await(write(group.storage(), "former", "0"));
+      group.leader().expect(Fault.REFUSED_LATE);
+      CompletableFuture<WriteReceipt> proposed = writeAndAwaitSequencer(group, "1");
+      CompletableFuture<WriteReceipt> queued = writeAndAwaitSequencer(group, "2");
+
+      group.elect(0);
+      CompletableFuture<WriteReceipt> next = writeAndAwaitSequencer(group, "3");
+      group.member(1).catchUp();
+
+      assertThatThrownBy(() -> RandomWorkload.await(proposed))
+          .isInstanceOf(StorageException.Fenced.class);
+      assertThatThrownBy(() -> RandomWorkload.await(queued))
+          .isInstanceOf(StorageException.Fenced.class);
+      assertThat(RandomWorkload.await(next).outcome(0).queueOffset()).isZero();
+      assertThat(group.compare().messages()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aPendingWriteHasAnUnknownOutcomeIfTheFormerLeaderFetchesTheLog() {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      RandomWorkload.await(write(group.storage(), "former", "0"));
+      ReplicaStore former = group.leader().store();
+      group.leader().run(() -> group.leader().connect(false));
+      CompletableFuture<WriteReceipt> pending = writeAndAwaitSequencer(group, "1");
+      group.elect(1);
+
+      group.member(0).run(() -> former.load(group.leader().store().read(former.end(), 1 << 20)));
+
+      assertThat(former.reads().log().bounds(queue("new")).max()).isOne();
+      assertThatThrownBy(() -> RandomWorkload.await(pending))
+          .isInstanceOf(StorageException.Unavailable.class);
+    }
+  }
+
+  /** A checkpoint is a task of the engine thread, which runs the sequencer between two tasks. */
+  private static CompletableFuture<WriteReceipt> writeAndAwaitSequencer(
+      ReplicaGroupFixture group, String key) {
+    CompletableFuture<WriteReceipt> receipt = write(group.storage(), "new", key);
+    ReplicaCheckpoint _ = group.leader().store().checkpoint();
+    ReplicaCheckpoint _ = group.leader().store().checkpoint();
+    return receipt;
+  }
+
   private static boolean leads(ReplicaGroupFixture group) {
     return !write(group.storage(), "probe", "p").isCompletedExceptionally();
   }

@@ -1,11 +1,13 @@
 package io.escrowmq.storage.commitlog.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.stalls.StallCause;
@@ -53,12 +55,15 @@ final class ReplicatingOutputTest {
   @Test
   void aWriteBehindTheRefusedEmptyChunkOfANewLeaderIsAcknowledged() {
     try (ReplicaFixture leader = lead(Duration.ZERO, ReplicaFixture.Fault.REFUSED_LATE)) {
+      // The message is large enough to be proposed while the empty chunk is in flight.
       CompletableFuture<?> write =
           leader.termStorage().write(WriteBatch.of(append())).toCompletableFuture();
 
       assertThat(write).succeedsWithin(Duration.ofMinutes(1));
       assertThat(leader.store().failure()).isEmpty();
       assertThat(leader.store().reads().log().bounds(RandomWorkload.ORDERS).max()).isOne();
+      assertThatThrownBy(() -> RandomWorkload.write(leader.termStorage(), append()))
+          .isInstanceOf(StorageException.Fenced.class);
     }
   }
 
