@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.grpc;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.MessagingServiceGrpc;
@@ -7,6 +9,8 @@ import io.escrowmq.protocol.grpc.v2.RecallMessageRequest;
 import io.escrowmq.protocol.grpc.v2.RecallMessageResponse;
 import io.escrowmq.protocol.net.PeerTrustManager;
 import io.escrowmq.protocol.net.TlsMode;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -20,61 +24,88 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BinaryOperator;
 import javax.net.ssl.SSLException;
 
 /**
  * Forwards requests to recall (cancel) a delayed message to the brokers, when this listener is only
  * a name server. The Java and C# clients send such requests to the endpoint from which they get
- * their routes. The brokers of the topic are tried in turn, with the client's identity and
- * signature; only the broker that has the message recalls it. Blocks.
+ * their routes. All brokers of the topic get the request at once, with the client's identity and
+ * signature, so that an unresponsive broker delays no other; only a broker that has the message
+ * recalls it.
  */
 final class RecallRelay {
 
-  private static final int TIMEOUT_SECONDS = 2;
+  /** Applies if the client has no deadline, or a later one. */
+  private static final long MAX_TIMEOUT_MS = 30_000;
+
+  /** A broker that did not respond may have the message, so its error outranks a refusal. */
+  private static final Comparator<RecallMessageResponse> PRECEDENCE =
+      Comparator.comparingInt(response ->
+          List.of(Code.INTERNAL_SERVER_ERROR, Code.OK).indexOf(response.getStatus().getCode()));
 
   private final GrpcSettings settings;
+  private final Executor blocking;
 
-  RecallRelay(GrpcSettings settings) {
+  RecallRelay(GrpcSettings settings, Executor blocking) {
     this.settings = settings;
+    this.blocking = blocking;
   }
 
-  RecallMessageResponse recall(RecallMessageRequest call, GrpcCaller from) {
+  /**
+   * Does not block. Call it in the gRPC context of the request, which has the client's deadline.
+   */
+  CompletionStage<RecallMessageResponse> recall(RecallMessageRequest call, GrpcCaller from) {
+    Deadline ofClient = Context.current().getDeadline();
+    long leftMs = ofClient == null ? MAX_TIMEOUT_MS : ofClient.timeRemaining(MILLISECONDS);
+    // A tenth of the time is reserved for telling the client which broker did not respond.
+    Deadline deadline = Deadline.after(Math.min(leftMs, MAX_TIMEOUT_MS) * 9 / 10, MILLISECONDS);
+    return CompletableFuture.supplyAsync(() -> forwardToAll(call, from, deadline), blocking)
+        .thenCompose(response -> response);
+  }
+
+  private CompletionStage<RecallMessageResponse> forwardToAll(
+      RecallMessageRequest call, GrpcCaller from, Deadline deadline) {
     String topic = ResourceNames.topic(call.getTopic());
     // Checks the permission here, with the client's address, which a remote broker does not see.
     from.services().topics().requireToSend(topic);
-    List<InetSocketAddress> brokers =
-        from.routes().of(topic).stream()
-            .flatMap(route -> route.broker().address(GrpcProtocolProvider.ID).stream())
-            .toList();
-    RecallMessageResponse refusal =
-        RecallMessageResponse.newBuilder()
-            .setStatus(
-                GrpcStatuses.status(Code.TOPIC_NOT_FOUND, "no broker has the topic " + topic))
-            .build();
-    for (InetSocketAddress broker : brokers) {
-      RecallMessageResponse response = forward(broker, call, from);
-      if (response.getStatus().getCode() == Code.OK) {
-        return response;
-      }
-      // A broker that did not respond may be the one with the message, so its error takes
-      // precedence.
-      if (refusal.getStatus().getCode() != Code.INTERNAL_SERVER_ERROR) {
-        refusal = response;
-      }
-    }
-    return refusal;
+    // Metadata is not thread-safe, so each call gets its own copy from this thread.
+    return from.routes().of(topic).stream()
+        .flatMap(route -> route.broker().address(GrpcProtocolProvider.ID).stream())
+        .map(broker -> {
+          Metadata headers = identityHeaders(from.headers());
+          return CompletableFuture.supplyAsync(
+              () -> forward(broker, call, headers, deadline), blocking);
+        })
+        .reduce(RecallRelay::merge)
+        .orElseThrow(
+            () -> new CallException(Code.TOPIC_NOT_FOUND, "no broker has the topic " + topic));
+  }
+
+  /** Completes with the first successful response, or with a refusal when both have arrived. */
+  private static CompletableFuture<RecallMessageResponse> merge(
+      CompletableFuture<RecallMessageResponse> first,
+      CompletableFuture<RecallMessageResponse> second) {
+    return first
+        .applyToEither(second, response -> response)
+        .thenCompose(earlier ->
+            earlier.getStatus().getCode() == Code.OK
+                ? CompletableFuture.completedFuture(earlier)
+                : first.thenCombine(second, BinaryOperator.maxBy(PRECEDENCE)));
   }
 
   private RecallMessageResponse forward(
-      InetSocketAddress broker, RecallMessageRequest call, GrpcCaller from) {
+      InetSocketAddress broker, RecallMessageRequest call, Metadata headers, Deadline deadline) {
     ManagedChannel channel = channel(broker);
     try {
       return MessagingServiceGrpc.newBlockingStub(channel)
-          .withInterceptors(
-              MetadataUtils.newAttachHeadersInterceptor(identityHeaders(from.headers())))
-          .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+          .withDeadline(deadline)
           .recallMessage(call);
     } catch (StatusRuntimeException e) {
       if (e.getCause() instanceof SSLException) {

@@ -42,7 +42,7 @@ final class SendCalls {
   SendCalls(GrpcClientRegistry grpcClientRegistry) {
     this.grpcClientRegistry = grpcClientRegistry;
     this.blocking = grpcClientRegistry.node().blocking();
-    this.relay = new RecallRelay(grpcClientRegistry.node().settings());
+    this.relay = new RecallRelay(grpcClientRegistry.node().settings(), blocking);
   }
 
   CompletionStage<SendMessageResponse> send(SendMessageRequest call, GrpcCaller from) {
@@ -153,7 +153,7 @@ final class SendCalls {
 
   CompletionStage<RecallMessageResponse> recall(RecallMessageRequest call, GrpcCaller from) {
     if (from.services().isNameServer()) {
-      return CompletableFuture.supplyAsync(() -> relay.recall(call, from), blocking);
+      return relay.recall(call, from);
     }
     return from.services()
         .sending()

@@ -62,6 +62,10 @@ final class GrpcFixture implements AutoCloseable {
   }
 
   ProtocolServer nameServer(Map<String, String> options) {
+    return nameServer(options, Routes.ofOne(broker));
+  }
+
+  ProtocolServer nameServer(Map<String, String> options, Routes routes) {
     Map<String, String> all = new HashMap<>(OPTIONS);
     all.putAll(options);
     AtomicReference<BrokerIdentity> identity = new AtomicReference<>(broker.identity());
@@ -83,7 +87,7 @@ final class GrpcFixture implements AutoCloseable {
             new ProtocolSettings("127.0.0.1", "127.0.0.1", all),
             new ProtocolContext(
                 door,
-                Routes.ofOne(broker),
+                routes,
                 TimeSource.system(),
                 address -> identity.updateAndGet(it -> it.with(GrpcProtocolProvider.ID, address))));
   }
