@@ -50,8 +50,17 @@ final class IgniteSharedStore implements SharedStore {
         new ShardObserver(shard -> Optional.of(StoreRow.read(reader(shard)).counters().mark()));
     this.register = new IgniteServerRegister(cluster.connection(), shared, time);
     this.leases = new IgniteLeases(cluster.connection(), shared, register, observer);
-    ShardCountCheck.check(leases.shards().size(), shards, register);
+    ShardCountCheck.check(countStoredShards(), shards, register);
     leases.createMissing(shards);
+  }
+
+  /** Includes copied and restored shards, which have no lease yet. */
+  private int countStoredShards() {
+    int count = leases.shards().size();
+    while (reader(count).get(MQ_STORE).isPresent()) {
+      count++;
+    }
+    return count;
   }
 
   @Override

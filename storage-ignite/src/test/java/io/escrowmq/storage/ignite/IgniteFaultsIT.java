@@ -131,6 +131,25 @@ class IgniteFaultsIT {
     }
   }
 
+  @Test
+  void tooFewShardsDoNotHideACopiedShard() {
+    for (int shard = 0; shard < 2; shard++) {
+      try (Storage copy = store.with("store", store.options().store() + "_" + shard).open()) {
+        append(copy, "m" + shard).join();
+      }
+    }
+
+    assertThatThrownBy(() -> store.share().close())
+        .hasMessageContaining("is 1 on this server, and the store has 2");
+    try (SharedStore shared =
+            new IgniteStorageProvider()
+                .share(store.settings(), StorageContext.system(), 2)
+                .orElseThrow();
+        Storage shard = shared.open(shared.leases().acquire(1, "a", LONG).orElseThrow())) {
+      assertThat(texts(shard)).containsExactly("m1");
+    }
+  }
+
   private TestStore firstShard() {
     return store.with("store", store.options().store() + "_0");
   }
