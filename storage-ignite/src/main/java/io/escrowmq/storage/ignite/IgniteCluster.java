@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,8 +87,20 @@ final class IgniteCluster implements AutoCloseable {
         IgniteConnection.START_TIMEOUT,
         () -> {
           IgniteSchema.checkAndMigrate(connection, options);
+          // Retriable, because the replicas of a new zone or a restarted node start later.
+          checkReplicas(StorageException::retriable);
           return found;
         });
+  }
+
+  private void checkReplicas(BiFunction<String, String, StorageException> failure) {
+    Optional<String> shortage = IgniteSchema.findReplicaShortage(connection, options);
+    if (shortage.isPresent()) {
+      throw failure.apply(
+          shortage.get(),
+          "Start Ignite's stopped nodes, give the zone more nodes (check its nodes filter), or"
+              + " lower escrowmq.storage.ignite.replicas.");
+    }
   }
 
   private void check() {
@@ -95,6 +108,7 @@ final class IgniteCluster implements AutoCloseable {
     try {
       fsync = nodes.run().fsync();
       IgniteSchema.checkZone(connection, options);
+      checkReplicas(StorageException::refused);
     } catch (StorageException e) {
       boolean inconclusive = e.kind() == StorageException.Kind.RETRIABLE;
       if (checker.isShutdown() || (inconclusive && !health.writable())) {

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.ignite.table.Tuple;
 
 /** Creates the zone and the tables, and compares an existing zone with the settings. */
@@ -17,6 +20,11 @@ final class IgniteSchema {
           + " t.storage_profile, c.column_name from system.tables t join system.zones z on z.zone_id = t.zone_id"
           + " left join system.table_columns c on c.table_id = t.table_id and c.column_name = 'REDO_ID'"
           + " where t.schema_name = ? and t.table_name = 'MQ_STORE'";
+
+  /** Ignite 3.1 fails to plan {@code count(*)} on this view. */
+  private static final String REPLICAS =
+      "select partition_id from system.local_partition_states"
+          + " where schema_name = ? and table_name = 'MQ_STORE'";
 
   private IgniteSchema() {}
 
@@ -47,6 +55,29 @@ final class IgniteSchema {
       connection.executeScript(
           "alter table \"%s\".mq_store add column redo_id varchar".formatted(options.schema()));
     }
+  }
+
+  /**
+   * Describes the shortage if a partition runs on fewer nodes than a majority of the configured
+   * replicas. A zone with too few nodes has smaller Raft groups than it declares, and they commit.
+   */
+  static Optional<String> findReplicaShortage(IgniteConnection connection, IgniteOptions options) {
+    List<Integer> replicas =
+        connection
+            .query(null, IgniteConnection.OPERATION_TIMEOUT_MS, REPLICAS, options.schema())
+            .stream()
+            .map(row -> row.intValue(0))
+            .toList();
+    int fewest =
+        IntStream.range(0, options.zone().partitions())
+            .map(partition -> Collections.frequency(replicas, partition))
+            .min()
+            .orElseThrow();
+    return fewest > options.zone().replicas() / 2
+        ? Optional.empty()
+        : Optional.of(
+            "a partition of the schema %s runs on %s of Ignite's nodes, too few for %s replicas"
+                .formatted(options.schema(), fewest, options.zone().replicas()));
   }
 
   private static List<Tuple> readChecked(IgniteConnection connection, IgniteOptions options) {

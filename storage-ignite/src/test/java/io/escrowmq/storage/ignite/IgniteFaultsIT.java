@@ -607,6 +607,19 @@ class IgniteFaultsIT {
         .hasMessageContaining("HIGH_AVAILABILITY");
   }
 
+  @Test
+  void aZoneWithTooFewNodesForItsReplicasIsRefused() {
+    admin.executeScript(
+        """
+        create zone if not exists narrow (partitions 2, replicas 3) storage profiles ['default'];
+        create schema if not exists narrow;
+        create table if not exists narrow.mq_store (store varchar primary key, redo_id varchar) zone narrow;
+        insert into narrow.mq_store values ('committed on one node', null);
+        """);
+    assertThatThrownBy(store.with("schema", "narrow").with("replicas", "3")::open)
+        .hasMessageContaining("runs on 1 of Ignite's nodes, too few for 3 replicas");
+  }
+
   private static Mutation hold(HoldId id, String text) {
     return new Mutation.Hold(
         id,

@@ -55,6 +55,8 @@ final class IgniteNode {
         Files.createDirectory(folder).resolve("ignite.conf"),
         """
         ignite {
+          # For the filters of zones.
+          nodeAttributes.nodeAttributes.node = "%s"
           network.port = %s
           network.listenAddresses = ["127.0.0.1"]
           network.nodeFinder { type = STATIC, netClusterNodes = %s }
@@ -74,6 +76,7 @@ final class IgniteNode {
         }
         """
             .formatted(
+                name(),
                 ports.network(),
                 seeds,
                 ports.client(),
