@@ -60,7 +60,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   public Map<String, Map<String, String>> optionsAt(ListenerPlace place, ServerPlan plan) {
     Map<String, Map<String, String>> all = new HashMap<>();
     for (ProtocolProvider provider : providers) {
-      Map<String, String> options = new HashMap<>(provider.listeners().options(place, plan));
+      Map<String, String> options = listenerOptions(provider, place, plan);
       Map<String, String> own = new HashMap<>(options);
       own.remove(ListenerRules.ENABLED);
       if (!plan.insecure() && (plan.local() || !provider.isProtected(own))) {
@@ -72,6 +72,21 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
       all.put(provider.id(), options);
     }
     return all;
+  }
+
+  /** The server, not the protocol, evaluates {@code enabled}, so the rules may omit the option. */
+  private static Map<String, String> listenerOptions(
+      ProtocolProvider provider, ListenerPlace place, ServerPlan plan) {
+    Map<String, String> options = new HashMap<>(provider.listeners().options(place, plan));
+    Optional.ofNullable(plan.of(provider.id()).get(ListenerRules.ENABLED))
+        .or(() ->
+            provider.options().stream()
+                .filter(option -> option.key().equals(ListenerRules.ENABLED))
+                .map(StorageOption::standard)
+                .findFirst())
+        .filter("false"::equals)
+        .ifPresent(off -> options.putIfAbsent(ListenerRules.ENABLED, off));
+    return options;
   }
 
   /** Refuses a plug-in's own bind address, which would bypass the server's security checks. */
@@ -101,7 +116,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   public Map<String, Integer> ports(ServerPlan plan) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     for (ProtocolProvider provider : providers) {
-      Map<String, String> options = provider.listeners().options(ListenerPlace.FIRST, plan);
+      Map<String, String> options = listenerOptions(provider, ListenerPlace.FIRST, plan);
       if (options.getOrDefault(ListenerRules.ENABLED, "true").equals("true")) {
         for (StorageOption option : provider.options()) {
           if (provider.ports().contains(option.key())) {

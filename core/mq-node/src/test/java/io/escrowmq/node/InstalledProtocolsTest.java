@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
@@ -49,6 +50,27 @@ final class InstalledProtocolsTest {
     }
   }
 
+  /** Declares the switch itself, and is off by default. */
+  private record OptIn(String id, Optional<ListenerRules> rules) implements ProtocolProvider {
+
+    @Override
+    public List<StorageOption> options() {
+      return List.of(
+          StorageOption.onOff("enabled", false, "Switch."),
+          StorageOption.port("port", 7000, "Port."));
+    }
+
+    @Override
+    public ListenerRules listeners() {
+      return rules.orElseGet(ProtocolProvider.super::listeners);
+    }
+
+    @Override
+    public ProtocolServer start(ProtocolSettings settings, ProtocolContext context) {
+      throw new UnsupportedOperationException("no test needs it");
+    }
+  }
+
   private Map<String, String> paper(int place, Map<String, String> set, boolean open) {
     ListenerPlace there = new ListenerPlace(place, place, false);
     return protocols.optionsAt(there, plan(set, open)).get("paper");
@@ -81,6 +103,31 @@ final class InstalledProtocolsTest {
     assertThat(protocols.ports(plan(Map.of("news-port", "0"), true)))
         .isEqualTo(Map.of("paper", 7000, "news", 0));
     assertThat(protocols.ports(plan(Map.of("enabled", "false"), true))).isEmpty();
+  }
+
+  @Test
+  void aProtocolThatIsOffByDefaultListensOnlyIfEnabled() {
+    InstalledProtocols optIn =
+        new InstalledProtocols(List.of(new OptIn("paper", Optional.empty())));
+
+    assertOff(optIn, Map.of());
+    assertThat(optIn.ports(plan(Map.of("enabled", "true"), true))).containsKey("paper");
+  }
+
+  @Test
+  void theSwitchAppliesEvenIfTheListenerRulesOmitIt() {
+    ListenerRules onlyPort = (_, _) -> Map.of("port", "7000");
+    InstalledProtocols optIn =
+        new InstalledProtocols(List.of(new OptIn("paper", Optional.of(onlyPort))));
+
+    assertOff(optIn, Map.of("enabled", "false"));
+    assertThat(optIn.ports(plan(Map.of("enabled", "true"), true))).containsKey("paper");
+  }
+
+  private static void assertOff(InstalledProtocols installed, Map<String, String> set) {
+    assertThat(installed.optionsAt(ListenerPlace.FIRST, plan(set, true)).get("paper"))
+        .containsEntry("enabled", "false");
+    assertThat(installed.ports(plan(set, true))).isEmpty();
   }
 
   @Test
