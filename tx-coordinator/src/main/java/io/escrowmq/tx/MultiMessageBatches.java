@@ -277,7 +277,7 @@ final class MultiMessageBatches {
     return request.decision().orElseThrow() == Decision.COMMIT;
   }
 
-  private static boolean isCommitted(DecisionRequest request, int sequence) {
+  static boolean isCommitted(DecisionRequest request, int sequence) {
     return isCommit(request) && request.named().map(named -> named.contains(sequence)).orElse(true);
   }
 

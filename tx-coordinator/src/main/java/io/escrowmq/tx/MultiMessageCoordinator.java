@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -169,7 +170,10 @@ public final class MultiMessageCoordinator {
                 .takeCached(handle)
                 .filter(_ -> !events.spans().needsLoad(handle))
                 .map(it ->
-                    loop.run(new EndState(it.anchor(), it.register(), List.of()), read, rules))
+                    loop.run(
+                        new EndState(it.anchor(), it.register(), List.of(), List.of()),
+                        read,
+                        rules))
                 .orElseGet(() -> loop.run(read, rules))
                 .whenComplete((_, failure) -> markIfInDoubt(handle, failure)));
   }
@@ -286,9 +290,13 @@ public final class MultiMessageCoordinator {
    *
    * @param register the messages that were added; empty once they are released or discarded
    * @param placed for a repeated commit that names its messages, the messages that were committed
+   * @param foreign the sequence numbers whose holds belong to an earlier transaction
    */
   private record EndState(
-      TransactionState known, MultiMessageRows.Register register, List<Placed> placed) {}
+      TransactionState known,
+      MultiMessageRows.Register register,
+      List<Placed> placed,
+      List<Integer> foreign) {}
 
   private EndState readState(DecisionRequest request) {
     // Read the list of added messages first. The decision's batch requires that list's version, and
@@ -304,7 +312,30 @@ public final class MultiMessageCoordinator {
         request.named().isPresent()
             && request.decision().equals(Optional.of(Decision.COMMIT))
             && known.equals(new TransactionState.Decided(Decision.COMMIT));
-    return new EndState(known, register, compared ? committed.of(request.handle()) : List.of());
+    return new EndState(
+        known,
+        register,
+        compared ? committed.of(request.handle()) : List.of(),
+        known instanceof TransactionState.Open ? foreignMembers(request, register) : List.of());
+  }
+
+  /**
+   * Finds the rows whose hold is a delayed message of a forgotten transaction with the same key.
+   * Such a row remains if the cleanup after a refused addition fails. The messages that a commit
+   * names were acknowledged, and so need no read.
+   */
+  private List<Integer> foreignMembers(
+      DecisionRequest request, MultiMessageRows.Register register) {
+    return register.members().keySet().stream()
+        .filter(sequence ->
+            request.named().isEmpty() || !MultiMessageBatches.isCommitted(request, sequence))
+        .filter(sequence ->
+            storage
+                .escrow()
+                .get(batches.handleGenerator().member(request.handle(), sequence))
+                .filter(held -> held.entry().kind() != HoldKind.MEMBER)
+                .isPresent())
+        .toList();
   }
 
   private Step<Ended> end(DecisionRequest request, EndState endState, int tries) {
@@ -315,6 +346,11 @@ public final class MultiMessageCoordinator {
     TransactionState.Open anchor = anchor(id, endState.known());
     if (!TransactionStateMachine.mayDecide(request, anchor)) {
       throw MultiMessageErrors.wrongGroup(id, request.producerGroup());
+    }
+    if (!endState.foreign().isEmpty()) {
+      return new Step.Write<>(
+          MultiMessageBatches.remove(request.handle(), endState.foreign()),
+          _ -> retry(request.handle()));
     }
     List<Integer> absent = MultiMessageBatches.absent(request, endState.register());
     if (!absent.isEmpty()) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -24,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that arrive while an earlier write of their transaction waits for its sync. */
@@ -159,6 +163,26 @@ final class PipelinedAdditionsTest {
         .isEqualTo(MultiMessageErrors.keyUsed(transaction.toString(), 2).getMessage());
     commitAll(transaction);
     assertThat(joint.released()).containsExactly("reused/0", "reused/1");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Decision.class)
+  void aDecisionAfterAFailedCleanupLeavesTheEarlierTransactionsMessageAlone(Decision decision) {
+    TxHandle transaction = forgottenWithDelayedMessage();
+    HoldId delayed =
+        scene.storage().escrow().scan(HoldKind.DELAY, Optional.empty(), 1).getFirst().id();
+    refusedWrite = 4;
+    assertThat(pipeline(3, i -> joint.addOrdered("reused", i, "ann", 0)))
+        .containsExactly(NEW, NEW, refusal.getMessage());
+    scene.restart();
+
+    assertThat(joint.end(transaction, decision, Optional.empty()))
+        .isInstanceOf(JointServices.Ended.Decided.class);
+
+    assertThat(scene.storage().escrow().status(delayed)).isEqualTo(HoldStatus.HELD);
+    assertThat(joint.released())
+        .isEqualTo(decision == Decision.COMMIT ? List.of("reused/0", "reused/1") : List.of());
+    assertThat(new MultiMessageRows(scene.storage()).read(transaction).members()).isEmpty();
   }
 
   @Test
