@@ -50,17 +50,9 @@ final class IgniteSharedStore implements SharedStore {
         new ShardObserver(shard -> Optional.of(StoreRow.read(reader(shard)).counters().mark()));
     this.register = new IgniteServerRegister(cluster.connection(), shared, time);
     this.leases = new IgniteLeases(cluster.connection(), shared, register, observer);
-    ShardCountCheck.check(countStoredShards(), shards, register);
+    ShardCountCheck.check(
+        leases.shards().size(), shard -> reader(shard).get(MQ_STORE).isPresent(), shards, register);
     leases.createMissing(shards);
-  }
-
-  /** Includes copied and restored shards, which have no lease yet. */
-  private int countStoredShards() {
-    int count = leases.shards().size();
-    while (reader(count).get(MQ_STORE).isPresent()) {
-      count++;
-    }
-    return count;
   }
 
   @Override

@@ -150,6 +150,9 @@ final class JdbcEngine implements AutoCloseable {
       try (Handle handle = connectionFactory.await(context.time())) {
         PoolerCheck.requireSessions(connectionFactory, handle);
         new SchemaManager(connectionFactory, SchemaManager.STORE).prepare(handle);
+        if (connectionFactory.shard().isEmpty() && !connectionFactory.embedded()) {
+          new ShardLayoutCheck(connectionFactory, handle).requireNoHiddenShards();
+        }
         String store = handle.getConnection().getCatalog() + "." + connectionFactory.schema(handle);
         file = new LastCommitFile(settings.directory(), store);
       }

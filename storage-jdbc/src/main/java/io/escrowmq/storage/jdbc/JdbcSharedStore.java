@@ -144,7 +144,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   private void prepare(Handle handle, int shards) throws SQLException {
     int known = shards().size();
-    ShardCountCheck.check(known, shards, this);
+    ShardLayoutCheck layout = new ShardLayoutCheck(connectionFactory, handle);
+    ShardCountCheck.check(known, shard -> layout.shardHasData(schema, shard), shards, this);
+    if (known == 0) {
+      layout.requireNoHiddenStore(schema);
+    }
     for (int shard = 0; shard < shards; shard++) {
       String name = SchemaNames.ofShard(schema, shard);
       if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {

@@ -2,6 +2,7 @@ package io.escrowmq.database.store;
 
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.StorageException;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +16,12 @@ public final class ShardCountCheck {
   /**
    * Checks the configured number of shards. Shards are never removed, so a number below the
    * database's shard count is refused as a mistake.
+   *
+   * @param isStored whether a shard without a lease has data, as a copied or restored shard does
    */
-  public static void check(int known, int configured, ServerRegister register) {
+  public static void check(
+      int leases, IntPredicate isStored, int configured, ServerRegister register) {
+    int known = countShards(leases, isStored, configured);
     String others =
         String.join(
             ", ", register.servers().stream().map(ServerRegister.ServerState::name).toList());
@@ -40,5 +45,16 @@ public final class ShardCountCheck {
           configured,
           others.isEmpty() ? "none is running" : others);
     }
+  }
+
+  /** Searches up to the first shard that is neither configured nor stored. */
+  private static int countShards(int leases, IntPredicate isStored, int configured) {
+    int count = leases;
+    for (int shard = leases; shard <= Math.max(count, configured); shard++) {
+      if (isStored.test(shard)) {
+        count = shard + 1;
+      }
+    }
+    return count;
   }
 }

@@ -14,12 +14,17 @@ public final class SchemaNames {
     return cluster + "_" + shard;
   }
 
+  /** Whether {@link #quoted} accepts the name. */
+  public static boolean isPlain(String name) {
+    return PLAIN.matcher(name).matches();
+  }
+
   /**
    * Returns the name in double quotes. Rejects a name that is longer than 51 characters or is not
    * an ASCII letter or underscore followed by letters, digits, {@code _}, {@code $} or {@code -}.
    */
   public static String quoted(String name) {
-    if (!PLAIN.matcher(name).matches()) {
+    if (!isPlain(name)) {
       throw new IllegalArgumentException(
           "the schema name '"
               + name

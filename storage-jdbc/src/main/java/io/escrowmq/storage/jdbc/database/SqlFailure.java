@@ -57,6 +57,7 @@ public enum SqlFailure {
 
   private static final Set<String> MISSING_TABLE_STATES =
       Set.of("42P01", "42S02", "42S03", "42S04");
+  private static final Set<String> MISSING_SCHEMA_STATES = Set.of("3F000");
   private static final Set<String> MISSING_PRIVILEGE_STATES = Set.of("42501", "90096");
 
   // MariaDB and MySQL report HY000 for many important errors, so their error codes are used.
@@ -99,6 +100,9 @@ public enum SqlFailure {
    * an operation.
    */
   private static final Set<Integer> MISSING_PRIVILEGE_CODES = Set.of(1044, 1142, 1143, 1227);
+
+  /** The MySQL and MariaDB error code for an unknown database. */
+  private static final Set<Integer> MISSING_SCHEMA_CODES = Set.of(1049);
 
   /**
    * Returns the driver's exception, which has the SQLSTATE, without Jdbi's wrappers. A failure that
@@ -175,6 +179,11 @@ public enum SqlFailure {
   public static boolean isMissingTable(@Nullable Throwable failure) {
     return failure instanceof SQLException sqlFailure
         && MISSING_TABLE_STATES.contains(state(sqlFailure));
+  }
+
+  /** Whether a schema does not exist; on MySQL, a database. */
+  public static boolean isMissingSchema(SQLException failure) {
+    return isOneOf(failure, MISSING_SCHEMA_STATES, MISSING_SCHEMA_CODES);
   }
 
   /** Whether the server's role lacks a privilege. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.testkit.contract.SharedStoreContract;
@@ -45,5 +46,38 @@ abstract class JdbcSharedStoreContract extends SharedStoreContract {
         Storage storage = store.open(store.leases().acquire(1, "a", LONG).orElseThrow())) {
       assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
     }
+  }
+
+  @Test
+  void tooFewShardsDoNotHideACopiedShard() {
+    runScript();
+    copyInto("_0");
+    copyInto("_1");
+
+    assertThatThrownBy(() -> shareWith(options(0), 1).close())
+        .hasMessageContaining("is 1 on this server, and the store has 2");
+    assertThatThrownBy(() -> openAlone("").close()).hasMessageContaining("has shards");
+    try (SharedStore store = shareWith(options(0), 2);
+        Storage shard = store.open(store.leases().acquire(1, "a", LONG).orElseThrow())) {
+      assertThat(append(shard, "m1").join().outcome(0).queueOffset()).isEqualTo(1);
+    }
+  }
+
+  /** Writes a message without a lease, as a copy does. */
+  final void copyInto(String schemaSuffix) {
+    try (Storage copy = openAlone(schemaSuffix)) {
+      append(copy, "m0").join();
+    }
+  }
+
+  final SharedStore shareWith(Map<String, String> options, int shards) {
+    return provider().share(settings(options), StorageContext.system(), shards).orElseThrow();
+  }
+
+  private Storage openAlone(String schemaSuffix) {
+    String schema = PostgresServer.schemaOf(directory);
+    Map<String, String> options = options(0);
+    options.put("url", options.get("url").replace(schema, schema + schemaSuffix));
+    return provider().open(settings(options), StorageContext.system());
   }
 }

@@ -106,6 +106,42 @@ class SharedStoreIT extends JdbcSharedStoreContract {
   }
 
   @Test
+  void shardsDoNotHideAStoreInTheSchemaOfTheUrl() {
+    runScript();
+    PostgresServer.execute(url(), SchemaManager.script("postgresql"));
+    // The empty tables of the shards do not stop a server without shards.
+    copyInto("");
+
+    assertThatThrownBy(() -> share().close()).hasMessageContaining("was created without shards");
+    copyInto("_0");
+    // The original of the copy and the empty tables of shard 1 may stay.
+    shareWith(options(0), 1).close();
+  }
+
+  @Test
+  void aDeniedSchemaCountsAsAbsentButAFailedReadDoesNot() {
+    runScript();
+    PostgresServer.execute(
+        url(),
+        """
+        create role %1$s login;
+        grant usage on schema %1$s, %1$s_0 to %1$s;
+        grant select, insert, update, delete on all tables in schema %1$s, %1$s_0 to %1$s;
+        create function shut_down() returns setof %1$s_0.mq_group language plpgsql
+          as 'begin raise admin_shutdown; end';
+        drop table %1$s_1.mq_group;
+        create view %1$s_1.mq_group as select * from shut_down();
+        """
+            .formatted(schema()));
+    String restrictedUrl = url().replace("user=postgres", "user=" + schema());
+
+    shareWith(Map.of("url", restrictedUrl, "schema", "validate"), 1).close();
+    assertThatThrownBy(() -> shareWith(options(0), 1).close())
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining("admin_shutdown");
+  }
+
+  @Test
   void anEmbeddedDatabaseCannotBeShared() {
     assertThatThrownBy(() ->
             new JdbcStorageProvider()

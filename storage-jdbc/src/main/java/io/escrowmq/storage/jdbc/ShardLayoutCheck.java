@@ -1,0 +1,74 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.SchemaNames;
+import io.escrowmq.storage.jdbc.database.SerializationRetrier;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.sql.SQLException;
+import org.jdbi.v3.core.Handle;
+
+/**
+ * Finds data that a server would not serve because of a wrong {@code cluster.shards}. Leases do not
+ * reveal such data, because a copied shard has no lease until a server with shards starts.
+ *
+ * @param handle a connection to the URL's schema that is not in a transaction
+ */
+record ShardLayoutCheck(ConnectionFactory connectionFactory, Handle handle) {
+
+  /** Refuses to open an empty store without shards if the first shard has data. */
+  void requireNoHiddenShards() throws SQLException {
+    if (hasData("mq_group")) {
+      return;
+    }
+    String schema = connectionFactory.schema(handle);
+    if (schema != null && shardHasData(schema, 0)) {
+      throw StorageException.refused(
+          "the store %s has shards: its schema has no data, but the schema %s has"
+              .formatted(schema, SchemaNames.ofShard(schema, 0)),
+          "Set escrowmq.cluster.shards. To copy one shard, name the shard's schema in the URL. For"
+              + " a separate store, choose another schema.");
+    }
+  }
+
+  /** Refuses shards if the URL's schema has data that was not copied to the first shard. */
+  void requireNoHiddenStore(String schema) {
+    if (schemaHasData(schema) && !shardHasData(schema, 0)) {
+      throw StorageException.refused(
+          "the store " + schema + " was created without shards",
+          "Set escrowmq.cluster.shards=0, or copy the store to the schema %s with './mq storage copy'."
+              .formatted(SchemaNames.ofShard(schema, 0)));
+    }
+  }
+
+  boolean shardHasData(String schema, int shard) {
+    return schemaHasData(SchemaNames.ofShard(schema, shard));
+  }
+
+  /** A store without shards may have a schema name that shards cannot have. */
+  private boolean schemaHasData(String schema) {
+    return SchemaNames.isPlain(schema) && hasData(connectionFactory.quoted(schema) + ".mq_group");
+  }
+
+  /**
+   * Whether a store has ever had a queue or a row. A missing or denied table counts as empty,
+   * because a role needs no rights beyond its own schemas. Any other failure is thrown.
+   */
+  private boolean hasData(String groupTable) {
+    String select =
+        "select last_queue_id > 0 or last_version > 0 from %s order by group_no desc fetch first 1 rows only"
+            .formatted(groupTable);
+    try {
+      return SerializationRetrier.withRetries(
+              () -> handle.select(select).mapTo(boolean.class).findFirst())
+          .orElse(false);
+    } catch (SQLException e) {
+      if (SqlFailure.isMissingTable(e)
+          || SqlFailure.isMissingSchema(e)
+          || SqlFailure.isMissingPrivilege(e)) {
+        return false;
+      }
+      throw SqlFailure.unavailable("the table " + groupTable + " cannot be read", e);
+    }
+  }
+}
