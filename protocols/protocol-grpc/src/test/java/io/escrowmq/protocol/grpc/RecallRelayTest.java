@@ -44,8 +44,10 @@ final class RecallRelayTest {
   @Test
   void anUnresponsiveBrokerGetsTheClientsDeadlineAndDelaysNoOtherBroker() throws Exception {
     try (FakeBroker unresponsive = new FakeBroker(null);
-        FakeBroker owner = new FakeBroker(Code.OK)) {
-      assertThat(recallFrom(unresponsive, owner)).isEqualTo(Code.OK);
+        FakeBroker owner = new FakeBroker(Code.OK);
+        GrpcFixture fixture = GrpcFixture.withDefaults().topic("t", 1);
+        ProtocolServer front = nameServerOf(fixture, unresponsive, owner)) {
+      assertThat(recall(front).getCode()).isEqualTo(Code.OK);
       assertThat(unresponsive.cancelled).isNotDone();
       assertThat(unresponsive.deadlineMs)
           .succeedsWithin(WireClient.AWAIT_TIMEOUT, InstanceOfAssertFactories.LONG)
@@ -83,33 +85,39 @@ final class RecallRelayTest {
   }
 
   private static Status recall(GrpcFixture fixture, Map<String, String> options) {
-    return recall(fixture.nameServer(options));
-  }
-
-  private static Code recallFrom(FakeBroker... brokers) {
-    try (GrpcFixture fixture = GrpcFixture.withDefaults().topic("t", 1)) {
-      List<Routes.Route> all =
-          Stream.of(brokers)
-              .map(it -> fixture.broker.identity().with(GrpcProtocolProvider.ID, it.address()))
-              .map(identity -> new Routes.Route(identity, TopicConfig.of("t", 1)))
-              .toList();
-      Routes routes =
-          (Routes)
-              Proxy.newProxyInstance(
-                  Routes.class.getClassLoader(),
-                  new Class<?>[] {Routes.class},
-                  (proxy, method, arguments) ->
-                      method.isDefault()
-                          ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                          : all);
-      return recall(fixture.nameServer(Map.of("tls", "off"), routes)).getCode();
+    try (ProtocolServer front = fixture.nameServer(options)) {
+      return recall(front);
     }
   }
 
+  private static Code recallFrom(FakeBroker... brokers) {
+    try (GrpcFixture fixture = GrpcFixture.withDefaults().topic("t", 1);
+        ProtocolServer front = nameServerOf(fixture, brokers)) {
+      return recall(front).getCode();
+    }
+  }
+
+  private static ProtocolServer nameServerOf(GrpcFixture fixture, FakeBroker... brokers) {
+    List<Routes.Route> all =
+        Stream.of(brokers)
+            .map(it -> fixture.broker.identity().with(GrpcProtocolProvider.ID, it.address()))
+            .map(identity -> new Routes.Route(identity, TopicConfig.of("t", 1)))
+            .toList();
+    Routes routes =
+        (Routes)
+            Proxy.newProxyInstance(
+                Routes.class.getClassLoader(),
+                new Class<?>[] {Routes.class},
+                (proxy, method, arguments) ->
+                    method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : all);
+    return fixture.nameServer(Map.of("tls", "off"), routes);
+  }
+
   private static Status recall(ProtocolServer front) {
-    try (front;
-        WireClient client =
-            new WireClient(front.endpoints().get("grpc").getPort(), "c", Map.of())) {
+    try (WireClient client =
+        new WireClient(front.endpoints().get("grpc").getPort(), "c", Map.of())) {
       return client
           .calls()
           .recallMessage(
