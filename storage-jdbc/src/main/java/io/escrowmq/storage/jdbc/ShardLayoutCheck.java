@@ -11,10 +11,17 @@ import org.jdbi.v3.core.Handle;
 /**
  * Finds data that a server would not serve because of a wrong {@code cluster.shards}. Leases do not
  * reveal such data, because a copied shard has no lease until a server with shards starts.
- *
- * @param handle a connection to the URL's schema that is not in a transaction
  */
-record ShardLayoutCheck(ConnectionFactory connectionFactory, Handle handle) {
+final class ShardLayoutCheck {
+
+  private final ConnectionFactory connectionFactory;
+  private final Handle handle;
+
+  /** The handle must be connected to the URL's schema, and not be in a transaction. */
+  ShardLayoutCheck(ConnectionFactory connectionFactory, Handle handle) {
+    this.connectionFactory = connectionFactory;
+    this.handle = handle;
+  }
 
   /** Refuses to open an empty store without shards if the first shard has data. */
   void requireNoHiddenShards() throws SQLException {
