@@ -1,10 +1,12 @@
 package io.escrowmq.storage.jdbc.database;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
+import java.sql.Driver;
 import java.sql.SQLException;
 import java.sql.SQLInvalidAuthorizationSpecException;
+import java.util.List;
 import java.util.Properties;
+import java.util.ServiceLoader;
 
 /**
  * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so
@@ -23,6 +25,11 @@ final class DriverConnections {
   private static final String NO_RSA_KEY = "RSA public key is not available";
   private static final String UNTRUSTED = "Self signed certificates";
 
+  private static final List<Driver> DRIVERS =
+      ServiceLoader.load(Driver.class, DriverConnections.class.getClassLoader()).stream()
+          .map(ServiceLoader.Provider::get)
+          .toList();
+
   private DriverConnections() {}
 
   /** Opens connections to the hosts of one URL. */
@@ -36,11 +43,25 @@ final class DriverConnections {
         : DriverConnections::open;
   }
 
+  /**
+   * Returns the server's own driver for a URL. {@code DriverManager} is unsuitable: it discovers
+   * drivers only once, through the context class loader of its first caller, which may be a
+   * plug-in.
+   */
+  static Driver driver(String url) throws SQLException {
+    for (Driver driver : DRIVERS) {
+      if (driver.acceptsURL(url)) {
+        return driver;
+      }
+    }
+    throw new SQLException("no JDBC driver accepts the URL " + url, "08001");
+  }
+
   static Connection open(String url, Properties properties) throws SQLException {
     try {
       return PREFERRED_TLS.equals(properties.getProperty(SSL_MODE))
           ? openPreferringTls(url, properties)
-          : DriverManager.getConnection(url, properties);
+          : driver(url).connect(url, properties);
     } catch (SQLException e) {
       if (mentions(e, NO_RSA_KEY)) {
         throw new SQLInvalidAuthorizationSpecException(
@@ -63,12 +84,12 @@ final class DriverConnections {
   private static Connection openPreferringTls(String url, Properties properties)
       throws SQLException {
     try {
-      return DriverManager.getConnection(url, withMode(properties, "trust"));
+      return driver(url).connect(url, withMode(properties, "trust"));
     } catch (SQLException e) {
       if (!mentions(e, NO_TLS)) {
         throw e;
       }
-      return DriverManager.getConnection(url, withMode(properties, "disable"));
+      return driver(url).connect(url, withMode(properties, "disable"));
     }
   }
 

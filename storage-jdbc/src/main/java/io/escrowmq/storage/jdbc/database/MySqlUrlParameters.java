@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toSet;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -277,7 +276,7 @@ final class MySqlUrlParameters {
   private static Set<String> driverOptions() {
     String url = "jdbc:mariadb://localhost";
     try {
-      return Arrays.stream(DriverManager.getDriver(url).getPropertyInfo(url, new Properties()))
+      return Arrays.stream(DriverConnections.driver(url).getPropertyInfo(url, new Properties()))
           .map(option -> option.name.toLowerCase(Locale.ROOT))
           .collect(toSet());
     } catch (SQLException e) {
