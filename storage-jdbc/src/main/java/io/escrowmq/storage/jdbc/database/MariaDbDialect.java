@@ -116,10 +116,9 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   public void prepareWriter(Handle handle) throws SQLException {
     super.prepareWriter(handle);
     // Set timeouts, so that a server that is paused in the middle of a write does not block others
-    // forever, and a server whose machine has failed loses its lock on the store.
+    // forever.
     handle.execute(
-        "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10,"
-            + " wait_timeout = 180");
+        "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10");
     // Keep MariaDB from converting long IN lists into subqueries, so that they remain index
     // lookups.
     handle.execute("set in_predicate_conversion_threshold = 0");

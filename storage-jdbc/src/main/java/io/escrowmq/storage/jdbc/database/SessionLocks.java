@@ -1,13 +1,20 @@
 package io.escrowmq.storage.jdbc.database;
 
+import java.time.Duration;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
  * Locks on a connection's schema. A lock lasts as long as the session, and is visible to every
- * client that can write to that schema. Stateless.
+ * client that can write to that schema. A session that holds a lock is ended when its client falls
+ * silent. TCP keepalives cannot ensure that, because a pooler or proxy answers them. Stateless.
  */
 public sealed interface SessionLocks {
+  /** How long a store's owner may be silent. A healthy writer sends a statement every second. */
+  Duration STORE_IDLE_TIMEOUT = Duration.ofSeconds(15);
+
+  /** How long the holder of the setup lock may be silent; other servers wait for a minute. */
+  Duration SETUP_IDLE_TIMEOUT = Duration.ofSeconds(50);
 
   /** Locks the store for this connection. Returns false if another connection holds the lock. */
   boolean tryLockStore(Handle handle);
@@ -36,25 +43,64 @@ public sealed interface SessionLocks {
 
     private static final String TRY = "select pg_try_advisory_lock(?, hashtext(current_schema()))";
 
+    private static final String HOLDER =
+        "select pid from pg_locks where locktype = 'advisory' and classid = ?"
+            + " and objid = (hashtext(current_schema())::bigint & 4294967295)::oid"
+            + " and objsubid = 2 and granted and pid <> pg_backend_pid() and database ="
+            + " (select oid from pg_database where datname = current_database())";
+
+    /** Skips a setting that the database lacks: {@code idle_session_timeout} needs version 14. */
+    private static final String SET_IDLE_TIMEOUTS =
+        "select set_config(name, ?, false) from"
+            + " (values ('idle_session_timeout'), ('idle_in_transaction_session_timeout')) as s (name)"
+            + " where current_setting(name, true) is not null";
+
+    private static final String END_SILENT_HOLDER =
+        "select pg_terminate_backend(pid) from pg_stat_activity where usename = session_user"
+            + " and wait_event in ('ClientRead', 'ClientWrite')"
+            + " and state_change < now() - ? * interval '1 millisecond' and pid in ("
+            + HOLDER
+            + ")";
+
     @Override
     public boolean tryLockStore(Handle handle) {
-      return handle.select(TRY, STORE).mapTo(boolean.class).one();
+      return tryLock(handle, STORE, STORE_IDLE_TIMEOUT);
     }
 
     @Override
     public void evict(Handle handle) {
       handle.execute(
-          "select pg_terminate_backend(pid, 3000) from pg_locks where locktype = 'advisory'"
-              + " and classid = ? and objid ="
-              + " (hashtext(current_schema())::bigint & 4294967295)::oid"
-              + " and objsubid = 2 and granted and pid <> pg_backend_pid() and database ="
-              + " (select oid from pg_database where datname = current_database())",
-          STORE);
+          "select pg_terminate_backend(pid, 3000) from (" + HOLDER + ") as holder", STORE);
     }
 
     @Override
     public boolean tryLockSetup(Handle handle) {
-      return handle.select(TRY, SETUP).mapTo(boolean.class).one();
+      return tryLock(handle, SETUP, SETUP_IDLE_TIMEOUT);
+    }
+
+    static boolean tryLock(Handle handle, int key, Duration idleTimeout) {
+      handle.execute(SET_IDLE_TIMEOUTS, Long.toString(idleTimeout.toMillis()));
+      boolean locked = handle.select(TRY, key).mapTo(boolean.class).one();
+      if (!locked) {
+        endSilentHolder(handle, key, idleTimeout);
+      }
+      return locked;
+    }
+
+    /**
+     * Frees the lock for the next attempt if its holder has lost its client in the middle of a
+     * request, such as {@code copy}. PostgreSQL counts such a session as active, and applies no
+     * idle timeout.
+     */
+    static void endSilentHolder(Handle handle, int key, Duration idleTimeout) {
+      try {
+        handle.execute(END_SILENT_HOLDER, idleTimeout.toMillis(), key);
+      } catch (JdbiException e) {
+        // A role that may not see or end sessions relies on the idle timeouts alone.
+        if (!SqlFailure.isMissingPrivilege(SqlFailure.unwrap(e))) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -75,7 +121,7 @@ public sealed interface SessionLocks {
 
     @Override
     public boolean tryLockStore(Handle handle) {
-      return tryLock(handle, STORE);
+      return tryLock(handle, STORE, STORE_IDLE_TIMEOUT);
     }
 
     @Override
@@ -99,14 +145,15 @@ public sealed interface SessionLocks {
 
     @Override
     public boolean tryLockSetup(Handle handle) {
-      return tryLock(handle, "escrowmq-turn-");
+      return tryLock(handle, "escrowmq-turn-", SETUP_IDLE_TIMEOUT);
     }
 
     /**
      * Tries to take the lock for up to one second, because a killed session releases its locks only
      * some time after its connection has closed.
      */
-    private boolean tryLock(Handle handle, String prefix) {
+    private boolean tryLock(Handle handle, String prefix, Duration idleTimeout) {
+      handle.execute("set wait_timeout = " + idleTimeout.toSeconds());
       String query = "select get_lock(concat(?, " + digest + "), 1)";
       return handle.select(query, prefix).mapTo(boolean.class).one();
     }
