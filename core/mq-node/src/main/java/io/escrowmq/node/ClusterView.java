@@ -23,7 +23,7 @@ record ClusterView(
 
   ClusterView failed(StorageException failure) {
     String reason = String.valueOf(failure.getMessage());
-    return failure.kind() == StorageException.Kind.FATAL && !failure.remedy().isEmpty()
+    return !failure.remedy().isEmpty()
         ? new ClusterView(shards, servers, reason, failure.remedy())
         : new ClusterView(shards, servers, reason);
   }

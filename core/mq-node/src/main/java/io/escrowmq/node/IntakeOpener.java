@@ -8,6 +8,8 @@ import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Opens the configured intake (outbox) tables, and registers them with the broker, which moves
@@ -72,7 +74,11 @@ final class IntakeOpener {
     String url = intake.options().getOrDefault(IntakeSettings.URL, "");
     for (IntakeProvider provider : ProviderRegistry.installed().intakes()) {
       if (provider.accepts(url)) {
-        return provider.open(intake.options(), broker.storeName(), time);
+        Map<String, String> options = new HashMap<>(intake.options());
+        if (!provider.readsPasswordFile()) {
+          options.remove(IntakeSettings.PASSWORD_FILE);
+        }
+        return provider.open(options, broker.storeName(), time);
       }
     }
     throw new IllegalArgumentException(

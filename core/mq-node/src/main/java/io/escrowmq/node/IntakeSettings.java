@@ -19,6 +19,9 @@ public record IntakeSettings(
   /** The option that selects a database other than the store's. */
   public static final String URL = "url";
 
+  /** The option with the path of the file that {@code password} was read from. */
+  public static final String PASSWORD_FILE = "password-file";
+
   public IntakeSettings {
     options = Map.copyOf(options);
   }

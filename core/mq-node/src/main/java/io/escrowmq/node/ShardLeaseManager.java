@@ -202,11 +202,12 @@ final class ShardLeaseManager {
     try {
       List<Thread> _ = runRound();
     } catch (StorageException e) {
-      if (view.error().isEmpty()) {
+      ClusterView failed = view.failed(e);
+      if (view.error().isEmpty() || !view.remedy().equals(failed.remedy())) {
         log.warn(
             "the shared store is not responding, so leases cannot be renewed: {}", e.getMessage());
       }
-      view = view.failed(e);
+      view = failed;
     } catch (RuntimeException e) {
       log.error("a round of shard lease management failed", e);
     }

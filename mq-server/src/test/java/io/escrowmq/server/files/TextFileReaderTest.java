@@ -3,6 +3,7 @@ package io.escrowmq.server.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -89,9 +89,10 @@ final class EngineOptionsCheckTest {
 
     assertThat(NodeSettingsFactory.storage(settings).options())
         .containsEntry("password", "s3cret$")
-        .doesNotContainKey("password-file");
+        .containsEntry("password-file", file.toString());
     assertThat(IntakeSettingsFactory.from(settings.intake()).get("bank").options())
-        .containsEntry("password", "s3cret$");
+        .containsEntry("password", "s3cret$")
+        .containsEntry("password-file", file.toString());
     assertThat(problems(written, "escrowmq.storage.jdbc.password", "other"))
         .singleElement(as(STRING))
         .contains("jdbc.password-file=", "jdbc.password is set too");

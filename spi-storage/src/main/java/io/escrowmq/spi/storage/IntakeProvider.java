@@ -20,4 +20,13 @@ public interface IntakeProvider {
    * @throws IllegalArgumentException if an option is invalid
    */
   ForeignIntake open(Map<String, String> options, String store, TimeSource time);
+
+  /**
+   * Whether {@link #open} also accepts the option {@code password-file}: the file that {@code
+   * password} was read from. A provider that reads the file for each new connection follows a
+   * rotation of the password.
+   */
+  default boolean readsPasswordFile() {
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.ignite;
 
+import io.escrowmq.database.store.DatabasePassword;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
 import java.net.URI;
@@ -14,7 +15,7 @@ record ConnectionOptions(
     List<String> addresses,
     List<URI> managementUrls,
     String username,
-    String password,
+    DatabasePassword password,
     SslConfiguration tls) {
 
   private static final int MAX_PORT = 65_535;
@@ -54,6 +55,7 @@ record ConnectionOptions(
           MANAGEMENT_URLS,
           USERNAME,
           PASSWORD,
+          DatabasePassword.FILE,
           TRUST_STORE,
           TRUST_STORE_PASSWORD,
           KEY_STORE,
@@ -77,7 +79,7 @@ record ConnectionOptions(
         nodes.stream().map(URI::getAuthority).toList(),
         managementUrls(reader, nodes, tls.enabled()),
         reader.text(USERNAME),
-        reader.verbatim(PASSWORD),
+        DatabasePassword.of(reader, PASSWORD),
         tls);
   }
 

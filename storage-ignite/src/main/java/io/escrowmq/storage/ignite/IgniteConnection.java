@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.ignite.client.BasicAuthenticator;
 import org.apache.ignite.client.IgniteClient;
 import org.apache.ignite.sql.ResultSet;
 import org.apache.ignite.sql.SqlRow;
@@ -56,10 +55,7 @@ final class IgniteConnection implements AutoCloseable {
             .loggerFactory(ClientLogger::new);
     if (!connection.username().isEmpty()) {
       builder.authenticator(
-          BasicAuthenticator.builder()
-              .username(connection.username())
-              .password(connection.password())
-              .build());
+          new PasswordAuthenticator(connection.username(), connection.password()));
     }
     this.schema = '"' + options.schema() + '"';
     NodeRouteRepair.disableDirectMapping();

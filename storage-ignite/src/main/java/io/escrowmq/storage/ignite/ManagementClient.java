@@ -54,7 +54,8 @@ final class ManagementClient implements AutoCloseable {
         HttpRequest.newBuilder(node.resolve("/management/v1/" + path)).timeout(RESPONSE_TIMEOUT);
     if (!options.username().isEmpty()) {
       byte[] credentials =
-          (options.username() + ":" + options.password()).getBytes(StandardCharsets.UTF_8);
+          (options.username() + ":" + options.password().current())
+              .getBytes(StandardCharsets.UTF_8);
       request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
     try {

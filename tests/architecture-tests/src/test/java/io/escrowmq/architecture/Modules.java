@@ -94,7 +94,7 @@ final class Modules {
           Map.entry("inbox", Set.of("tables")),
           Map.entry("journal", Set.of("inbox", "tables")),
           // What operators write, and what a server makes of it.
-          Map.entry("server.files", Set.of("node", "spi.storage")),
+          Map.entry("server.files", Set.of("codec", "node", "spi.storage")),
           Map.entry(
               "server.checks",
               Set.of(
@@ -108,6 +108,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
+                  "codec",
                   "links",
                   "job.protocol",
                   "archive",
@@ -153,6 +154,7 @@ final class Modules {
               "storage.check",
               Set.of(
                   "commandline",
+                  "database.store",
                   "server.files",
                   "node",
                   "tx",

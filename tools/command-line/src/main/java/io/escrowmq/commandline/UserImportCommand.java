@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.mosquitto.MosquittoFiles;
@@ -7,7 +8,6 @@ import io.escrowmq.commandline.mosquitto.MosquittoImporter;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
-import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.User;
 import java.io.IOException;

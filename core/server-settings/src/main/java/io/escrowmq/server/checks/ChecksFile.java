@@ -1,10 +1,10 @@
 package io.escrowmq.server.checks;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
-import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.tx.requests.ExternalCheck;
@@ -232,7 +232,9 @@ public final class ChecksFile {
               values.getOrDefault("key-column", "tx_id"),
               values.getOrDefault("state-column", "state"));
       return new SqlCheck(
-          new JournalCheck(journalLocation), withoutParameters(url), key.equals("handle"));
+          new JournalCheck(journalLocation, passwordFile == null ? null : Path.of(passwordFile)),
+          withoutParameters(url),
+          key.equals("handle"));
     } catch (IllegalArgumentException e) {
       throw invalid(
           method + ".url",

@@ -1,5 +1,6 @@
 package io.escrowmq.server.files;
 
+import io.escrowmq.codec.TextFileReader;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,5 +1,6 @@
 package io.escrowmq.server.files;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -1,5 +1,6 @@
 package io.escrowmq.server.files;
 
+import io.escrowmq.codec.TextFileReader;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 /**
  * Parsing of hand-written files and values, and file permissions.
  *
- * <p>Start at {@link io.escrowmq.server.files.TextFileReader}, which reads every operator's file.
+ * <p>Start at {@link io.escrowmq.server.files.SettingsFileLoader}, which reads configuration files.
  * {@link io.escrowmq.server.files.DurationParser} and {@link io.escrowmq.server.files.SizeParser}
  * parse values, and {@link io.escrowmq.server.files.OwnerOnlyPermissions} protects the server's
  * files from other accounts.

@@ -2,8 +2,8 @@ package io.escrowmq.server.settings;
 
 import io.escrowmq.certificates.RenewedFiles;
 import io.escrowmq.certificates.TlsIdentity;
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

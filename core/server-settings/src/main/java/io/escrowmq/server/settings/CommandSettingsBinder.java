@@ -1,9 +1,9 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

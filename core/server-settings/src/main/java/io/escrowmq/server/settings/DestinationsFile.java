@@ -1,10 +1,10 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.files.SettingsFileLoader;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.InvalidPathException;

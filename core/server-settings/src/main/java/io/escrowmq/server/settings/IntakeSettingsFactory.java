@@ -3,6 +3,7 @@ package io.escrowmq.server.settings;
 import io.escrowmq.node.IntakeSettings;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the intake settings to the node's types. */
@@ -22,6 +23,7 @@ final class IntakeSettingsFactory {
           options,
           "password",
           SecretFileReader.read(file, intake.passwordFile(), intake.password()));
+      put(options, IntakeSettings.PASSWORD_FILE, Objects.toString(intake.passwordFile(), ""));
       put(options, "schema", intake.schema());
       all.put(name, IntakeSettings.of(options, intake.allowed(name)));
     });

@@ -168,7 +168,8 @@ public final class NodeSettingsFactory {
 
   /**
    * Returns a copy of the options in which each {@code KEY-file} of a secret is replaced by {@code
-   * KEY}, with the secret read from that file.
+   * KEY}, with the secret read from that file. A plug-in that declares {@code KEY-file} also keeps
+   * the path.
    */
   private static Map<String, String> withSecrets(
       PluginSettings parts, String part, Map<String, String> set) {
@@ -178,7 +179,9 @@ public final class NodeSettingsFactory {
         .forEach((option, file) -> {
           String setting = parts.setting(part, option) + SecretFileReader.SUFFIX;
           String secret = SecretFileReader.read(setting, file, options.get(option));
-          options.remove(option + SecretFileReader.SUFFIX);
+          if (!parts.has(part, option + SecretFileReader.SUFFIX)) {
+            options.remove(option + SecretFileReader.SUFFIX);
+          }
           options.put(option, String.valueOf(secret));
         });
     return options;

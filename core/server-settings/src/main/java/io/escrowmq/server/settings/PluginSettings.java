@@ -58,7 +58,8 @@ enum PluginSettings {
         own.forEach(option -> {
           String key = key(plugin, option);
           all.add(setting(key, option));
-          if (option.kind() == StorageOption.Kind.SECRET) {
+          if (option.kind() == StorageOption.Kind.SECRET
+              && !has(plugin, option.key() + SecretFileReader.SUFFIX)) {
             all.add(fileOf(key, option));
           }
         }));

@@ -1,7 +1,7 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

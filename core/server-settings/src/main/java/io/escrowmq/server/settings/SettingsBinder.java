@@ -1,10 +1,10 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.files.SizeParser;
-import io.escrowmq.server.files.TextFileReader;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.Arrays;

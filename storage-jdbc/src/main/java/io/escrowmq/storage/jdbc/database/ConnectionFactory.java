@@ -42,6 +42,8 @@ public final class ConnectionFactory {
   /** The search path of the first connection, which later connections keep. */
   private volatile @Nullable String searchPath;
 
+  private volatile boolean awaitingReplication;
+
   /** Creates a factory for the schema that the URL names. */
   public ConnectionFactory(JdbcOptions options) {
     this(options, new PrimaryConnector(options.url()), Optional.empty());
@@ -67,6 +69,23 @@ public final class ConnectionFactory {
   /** Returns the connector, which the factories of all shards share. */
   public PrimaryConnector primary() {
     return primary;
+  }
+
+  /** Sets whether the store's tables may show a commit that the synchronous standby lacks. */
+  public void awaitingReplication(boolean awaiting) {
+    awaitingReplication = awaiting;
+  }
+
+  /**
+   * Throws while a failover could undo the result of a read. A repeated request would otherwise
+   * find its earlier write, and be acknowledged.
+   */
+  void requireReplicatedState() {
+    if (awaitingReplication) {
+      throw StorageException.retriable(
+          "the database's synchronous standby has not confirmed the last commit",
+          "Check the database and its standby; the engine resumes automatically.");
+    }
   }
 
   public Optional<LeasedShard> shard() {

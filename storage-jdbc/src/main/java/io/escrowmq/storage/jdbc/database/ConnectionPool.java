@@ -3,6 +3,7 @@ package io.escrowmq.storage.jdbc.database;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,10 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.HandleCallback;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.StatementContext;
+import org.jdbi.v3.core.statement.StatementCustomizer;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
 
 /**
  * A pool of auto-commit connections that follows the primary, by the rule of {@link
@@ -96,7 +100,7 @@ public final class ConnectionPool implements AutoCloseable {
   public <T> T write(HandleCallback<T, SQLException> work) throws SQLException {
     return read(handle -> {
       primary.verifyCommit(handle.getConnection());
-      T result = work.withHandle(handle);
+      T result = work.withHandle(handle.addCustomizer(new AutoCommitCheck()));
       primary.verifyCommit(handle.getConnection());
       return result;
     });
@@ -181,5 +185,16 @@ public final class ConnectionPool implements AutoCloseable {
   public void close() {
     closed = true;
     pool.close();
+  }
+
+  /** Checks statements that commit automatically, whose warnings do not reach their connection. */
+  private static final class AutoCommitCheck implements StatementCustomizer {
+    @Override
+    public void afterExecution(PreparedStatement statement, StatementContext context)
+        throws SQLException {
+      if (statement.isWrapperFor(PGStatement.class)) {
+        UnreplicatedCommitException.throwIfReported(statement.getWarnings());
+      }
+    }
   }
 }

@@ -66,6 +66,9 @@ sealed interface DatabaseDriver permits PostgresDriver, MariaDbDriver, H2Driver 
     return Optional.empty();
   }
 
+  /** Throws if the connection's last commit has succeeded without the configured replication. */
+  default void requireReplicated(Connection connection) throws SQLException {}
+
   /** Whether the session's account may be able to write on a read-only host. */
   default boolean mayBypassReadOnly(Connection connection) throws SQLException {
     return false;

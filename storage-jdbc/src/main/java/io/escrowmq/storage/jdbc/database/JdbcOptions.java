@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.database.store.DatabasePassword;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
 import java.net.URL;
@@ -23,7 +24,7 @@ import java.util.Properties;
 public record JdbcOptions(
     JdbcUrl url,
     String username,
-    String password,
+    DatabasePassword password,
     SchemaPolicy schema,
     boolean plain,
     int readerConnections,
@@ -102,6 +103,7 @@ public record JdbcOptions(
           URL,
           USERNAME,
           PASSWORD,
+          DatabasePassword.FILE,
           SCHEMA,
           DIALECT,
           READERS,
@@ -142,7 +144,7 @@ public record JdbcOptions(
         new JdbcOptions(
             url,
             reader.text(USERNAME),
-            reader.verbatim(PASSWORD),
+            DatabasePassword.of(reader, PASSWORD),
             schemaPolicy(reader),
             isPlain(reader, url),
             reader.integer(READERS, 1, 1000),
@@ -178,14 +180,17 @@ public record JdbcOptions(
   }
 
   /**
-   * Returns the user and password under the property names that all drivers use; none if no user is
-   * configured, as when the URL has the credentials.
+   * Returns the user and the current password under the property names that all drivers use; none
+   * if the URL has the credentials.
    */
   Properties credentials() {
     Properties properties = new Properties();
     if (!username.isEmpty()) {
       properties.setProperty("user", username);
-      properties.setProperty("password", password);
+    }
+    String current = password.current();
+    if (!username.isEmpty() || (!current.isEmpty() && url.parameters().containsKey("user"))) {
+      properties.setProperty("password", current);
     }
     return properties;
   }

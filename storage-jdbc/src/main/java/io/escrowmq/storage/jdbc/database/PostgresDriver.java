@@ -4,11 +4,16 @@ import io.escrowmq.spi.storage.StorageException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -16,6 +21,7 @@ import org.postgresql.PGConnection;
 /** PostgreSQL, and the distributed databases that use its protocol. */
 record PostgresDriver() implements DatabaseDriver {
 
+  private static final Pattern HOSTS = Pattern.compile("(jdbc:postgresql://)([^/]+)(/.*)");
   private static final String SCHEMA = "currentSchema";
   private static final String TABLES =
       "select to_regclass('mq_group') is not null, to_regclass('mq_bucket') is not null";
@@ -45,6 +51,17 @@ record PostgresDriver() implements DatabaseDriver {
     return properties;
   }
 
+  /** Returns one URL per host, because the JDBC driver reports only the last host's failure. */
+  @Override
+  public List<String> hosts(JdbcUrl url) {
+    Matcher parts = HOSTS.matcher(url.text());
+    return parts.matches()
+        ? Stream.of(parts.group(2).split(",", -1))
+            .map(host -> parts.group(1) + host + parts.group(3))
+            .toList()
+        : List.of(url.text());
+  }
+
   /**
    * Omits the schema, which {@link #setSearchPath} sets after connecting. The driver would send the
    * schema as the startup parameter {@code search_path}, which PgBouncer either refuses or ignores.
@@ -70,7 +87,16 @@ record PostgresDriver() implements DatabaseDriver {
   public void overrideDefaults(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(SYNCHRONOUS_COMMIT);
+      // A higher level would hide the warning of a commit that is not replicated.
+      statement.execute("set client_min_messages = warning");
     }
+  }
+
+  @Override
+  public void requireReplicated(Connection connection) throws SQLException {
+    SQLWarning warnings = connection.getWarnings();
+    connection.clearWarnings();
+    UnreplicatedCommitException.throwIfReported(warnings);
   }
 
   @Override

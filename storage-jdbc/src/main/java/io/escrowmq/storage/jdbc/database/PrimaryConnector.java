@@ -7,6 +7,7 @@ import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ public final class PrimaryConnector {
     Properties properties = new Properties();
     properties.putAll(given);
     properties.putAll(driver.fixedProperties());
-    SQLException last = null;
+    List<SQLException> failures = new ArrayList<>();
     int first = lastHost;
     for (int i = 0; i < hosts.size(); i++) {
       int host = (first + i) % hosts.size();
@@ -98,14 +99,29 @@ public final class PrimaryConnector {
         lastHost = host;
         return opened;
       } catch (SQLException | JdbiException e) {
-        SQLException failure = SqlFailure.unwrap(e);
-        if (last != null) {
-          failure.addSuppressed(last);
-        }
-        last = failure;
+        failures.add(SqlFailure.unwrap(e));
       }
     }
-    throw requireNonNull(last);
+    throw mostSpecific(failures);
+  }
+
+  /**
+   * Chooses the failure to report. Hosts that are off or read-only are normal beside a primary, so
+   * their failures must not hide the primary's response.
+   */
+  private static SQLException mostSpecific(List<SQLException> failures) {
+    SQLException reported =
+        failures.stream()
+            .filter(SqlFailure::isRejectedLogin)
+            .findFirst()
+            .or(() -> failures.stream().filter(SqlFailure::isStarting).findFirst())
+            .or(() ->
+                failures.stream()
+                    .filter(it -> !String.valueOf(it.getSQLState()).startsWith("08"))
+                    .findFirst())
+            .orElse(failures.getLast());
+    failures.stream().filter(it -> !it.equals(reported)).forEach(reported::addSuppressed);
+    return reported;
   }
 
   private <T> T connect(String host, Properties properties, SessionSetup<T> setup)
@@ -140,9 +156,11 @@ public final class PrimaryConnector {
   /**
    * Throws if the connection's host has become read-only but would accept this session's commit.
    * Call this method before a commit, and again before relying on the commit: the next primary may
-   * lack a commit that was concurrent with the switchover.
+   * lack a commit that was concurrent with the switchover. Also throws if a commit's wait for a
+   * synchronous standby was cancelled.
    */
   public void verifyCommit(Connection connection) throws SQLException {
+    driver.requireReplicated(connection);
     if (bypassesReadOnly(connection)) {
       check(connection);
     } else {

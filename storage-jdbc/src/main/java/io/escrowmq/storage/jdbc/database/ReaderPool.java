@@ -33,7 +33,9 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
 
   @Override
   public <T> T read(HandleCallback<T, SQLException> read) {
-    return run("the database did not answer a read", () -> pool.read(read));
+    T result = run("the database did not answer a read", () -> pool.read(read));
+    connectionFactory.requireReplicatedState();
+    return result;
   }
 
   /** Runs work that commits changes. After a failure, the changes may have been committed. */

@@ -142,7 +142,22 @@ public enum SqlFailure {
 
   /** Whether the database has rejected the user or the password. */
   static boolean isRejectedLogin(SQLException failure) {
-    return state(failure).startsWith("28");
+    // PgBouncer reports all its errors as protocol violations.
+    return state(failure).startsWith("28")
+        || (state(failure).equals("08P01") && firstLine(failure).contains("authentication failed"));
+  }
+
+  /** Returns the operator's remedy for a database that cannot be used. */
+  public static String remedy(Throwable failure) {
+    if (isRejectedLogin(unwrap(failure))) {
+      return "The database rejects the user or the password. Write the current password into the password-file,"
+          + " which is read for each new connection; a password in a setting or URL needs a restart.";
+    }
+    return firstLine(failure).contains("unsupported startup parameter")
+        ? "A connection pooler refuses this parameter: remove it from the URL, or add it to"
+            + " PgBouncer's ignore_startup_parameters."
+        : "Check that the database is up and reachable with the configured URL, and accepts"
+            + " writes; the engine reconnects automatically.";
   }
 
   /**
@@ -231,12 +246,7 @@ public enum SqlFailure {
   public static StorageException.Unavailable unavailable(String description, Throwable thrown) {
     Throwable cause = withoutJdbi(thrown);
     String message = description + ": " + firstLine(cause);
-    String remedy =
-        message.contains("unsupported startup parameter")
-            ? "A connection pooler refuses this parameter: remove it from the URL, or add it to"
-                + " PgBouncer's ignore_startup_parameters."
-            : "Check that the database is up and reachable with the configured URL; the engine"
-                + " reconnects automatically.";
+    String remedy = remedy(cause);
     if (cause instanceof SQLException failure && of(failure) == LOST) {
       LOG.debug("the database is unavailable", failure);
       return WriteFailures.withoutStack(StorageException.retriable(message, remedy));

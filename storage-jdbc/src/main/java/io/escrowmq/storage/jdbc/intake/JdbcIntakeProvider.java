@@ -45,4 +45,9 @@ public final class JdbcIntakeProvider implements IntakeProvider {
     IntakeRows rows = new IntakeRows(readerPool, scope, store, time);
     return new JdbcForeignIntake(readerPool, rows, new IntakeNotifier(rows, connectionFactory));
   }
+
+  @Override
+  public boolean readsPasswordFile() {
+    return true;
+  }
 }

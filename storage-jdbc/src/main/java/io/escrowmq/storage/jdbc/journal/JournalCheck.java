@@ -1,10 +1,12 @@
 package io.escrowmq.storage.jdbc.journal;
 
+import io.escrowmq.database.store.DatabasePassword;
 import io.escrowmq.storage.jdbc.database.ConnectionPool;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.JdbiFactory;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -47,12 +49,15 @@ public final class JournalCheck implements AutoCloseable {
 
   /** Creates a check that connects on first use. Rejects the URL of an unsupported database. */
   public JournalCheck(JournalLocation location) {
+    this(location, null);
+  }
+
+  /** Creates a check that reads the location's password again from a file for each connection. */
+  public JournalCheck(JournalLocation location, @Nullable Path passwordFile) {
+    Optional<DatabasePassword> password =
+        Optional.ofNullable(location.password()).map(it -> new DatabasePassword(it, passwordFile));
     JdbcUrl url = JdbcUrl.of(location.url());
-    Properties properties = new Properties();
-    properties.putAll(NETWORK.properties(url.text()));
-    Optional.ofNullable(location.username()).ifPresent(user -> properties.put("user", user));
-    Optional.ofNullable(location.password()).ifPresent(word -> properties.put("password", word));
-    properties.putAll(url.parameters());
+
     // Only the primary may answer, because a replica lacks the newest transactions.
     PrimaryConnector primary = new PrimaryConnector(url);
     // Under repeatable read, MariaDB deadlocks here, and a row that the check waited for stays
@@ -62,7 +67,13 @@ public final class JournalCheck implements AutoCloseable {
         new ConnectionPool(
             new ConnectionPool.Settings("journal-check", 0, CONNECTIONS, isolation),
             primary,
-            () -> primary.open(properties, connection -> connection),
+            () ->
+                primary.open(
+                    properties(
+                        url,
+                        location.username(),
+                        password.map(DatabasePassword::current).orElse(null)),
+                    connection -> connection),
             connections ->
                 JdbiFactory.create(connections)
                     .configure(SqlStatements.class, it -> it.setQueryTimeout(STATEMENT_SECONDS)));
@@ -88,6 +99,16 @@ public final class JournalCheck implements AutoCloseable {
                 location.table(),
                 location.keyColumn());
     this.lenientCollation = url.text().startsWith("jdbc:mariadb:");
+  }
+
+  private static Properties properties(
+      JdbcUrl url, @Nullable String username, @Nullable String password) {
+    Properties properties = new Properties();
+    properties.putAll(NETWORK.properties(url.text()));
+    Optional.ofNullable(username).ifPresent(user -> properties.put("user", user));
+    Optional.ofNullable(password).ifPresent(it -> properties.put("password", it));
+    properties.putAll(url.parameters());
+    return properties;
   }
 
   /**

@@ -399,8 +399,7 @@ public final class GroupCommitWriter implements Runnable {
         SqlFailure.firstLine(reason),
         reason instanceof StoreTakenOverException
             ? StoreHealthTracker.TAKEN_OVER_REMEDY
-            : "Check that the database is up and reachable with the configured URL, and accepts"
-                + " writes; the engine reconnects automatically.");
+            : SqlFailure.remedy(reason));
   }
 
   private void dropSession(Exception reason) {

@@ -12,6 +12,7 @@ import io.escrowmq.database.store.writing.PreparedGroup;
 import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.database.store.writing.WriterJob;
+import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
@@ -21,6 +22,7 @@ import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import io.escrowmq.storage.jdbc.database.UnreplicatedCommitException;
 import io.escrowmq.storage.jdbc.rows.BoundStatement;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -41,6 +43,7 @@ public final class WriterSession {
 
   private final Handle handle;
   private final SqlDialect dialect;
+  private final ConnectionFactory connectionFactory;
   private final PrimaryConnector primary;
   private final QueueHeadCache queueHeadCache;
   private final BucketRegistry bucketRegistry;
@@ -59,6 +62,7 @@ public final class WriterSession {
       StoreCounters counters) {
     this.handle = handle;
     this.dialect = ownership.connectionFactory().dialect();
+    this.connectionFactory = ownership.connectionFactory();
     this.primary = ownership.connectionFactory().primary();
     this.rewindDetector = ownership.rewindDetector();
     this.queueHeadCache = queueHeadCache;
@@ -125,6 +129,8 @@ public final class WriterSession {
       handle.getConnection().commit();
       ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
       dialect.ensureDurability(handle, true);
+      // A standby receives commits in order, so this commit confirms those of earlier sessions.
+      ownership.connectionFactory().awaitingReplication(false);
       if (ownership.isRewound()) {
         throw new StoreRewoundException(true);
       }
@@ -319,6 +325,11 @@ public final class WriterSession {
     try {
       primary.commit(handle, dialect);
     } catch (SQLException e) {
+      if (e.getCause() instanceof UnreplicatedCommitException
+          || (SqlFailure.of(e) == SqlFailure.LOST
+              && durability().durable().contains(Mishap.NODE_LOSS))) {
+        connectionFactory.awaitingReplication(true);
+      }
       if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isRolledBack(e)) {
         throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
       }

@@ -1,6 +1,6 @@
 package io.escrowmq.commandline.common;
 
-import io.escrowmq.server.files.TextFileReader;
+import io.escrowmq.codec.TextFileReader;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.escrowmq.commandline.context;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

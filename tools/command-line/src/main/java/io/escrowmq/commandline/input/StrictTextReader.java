@@ -1,6 +1,6 @@
 package io.escrowmq.commandline.input;
 
-import io.escrowmq.server.files.TextFileReader;
+import io.escrowmq.codec.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;

@@ -1,12 +1,12 @@
 package io.escrowmq.commandline.login;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.AdminApiResponse;
 import io.escrowmq.commandline.rest.SavedSessions;
 import io.escrowmq.commandline.text.JsonText;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.escrowmq.commandline.rest;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

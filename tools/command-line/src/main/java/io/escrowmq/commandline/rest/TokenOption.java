@@ -1,8 +1,8 @@
 package io.escrowmq.commandline.rest;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.escrowmq.commandline.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.TerminalText;
-import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

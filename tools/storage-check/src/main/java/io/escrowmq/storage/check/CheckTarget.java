@@ -61,7 +61,7 @@ record CheckTarget(Map<String, String> given) {
       throw new IllegalArgumentException(
           "The check creates and drops its own tables: leave " + PREFIX + "schema out");
     }
-    if (options.username().isEmpty() && !options.password().isEmpty()) {
+    if (options.username().isEmpty() && !options.password().current().isEmpty()) {
       throw new IllegalArgumentException("A password outside the URL needs --user");
     }
     target.requireOneSchema();

@@ -187,10 +187,10 @@ public final class StoreHealthTracker {
   }
 
   private void worsen(StorageHealth.State state, String reason, String remedy) {
-    boolean changed = health.state() != state;
+    boolean changed = health.state() != state || !health.remedy().equals(remedy);
     health = new StorageHealth(state, reason, remedy);
     if (changed) {
-      LOG.warn("{}", reason);
+      LOG.warn("{}. {}", reason, remedy);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.escrowmq.server.files;
+package io.escrowmq.codec;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
