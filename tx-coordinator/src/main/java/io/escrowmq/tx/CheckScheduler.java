@@ -15,6 +15,7 @@ import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +69,7 @@ final class CheckScheduler implements AutoCloseable {
   private final Storage storage;
   private final TimeSource time;
   private final TransactionEventReporter events;
+  private final GroupCheckSchedule schedule;
   private final GroupCheckRateLimiters rateLimiters;
   private final CheckBackSender sender;
   private final CommitMarkerCleaner commitMarkerCleaner;
@@ -100,6 +102,7 @@ final class CheckScheduler implements AutoCloseable {
     this.storage = storage;
     this.time = time;
     this.events = events;
+    this.schedule = schedule;
     this.rateLimiters = new GroupCheckRateLimiters(policy, channel);
     this.sender =
         new CheckBackSender(
@@ -190,7 +193,8 @@ final class CheckScheduler implements AutoCloseable {
   }
 
   RunResult runDue(long nowMs) {
-    if (front.isEmpty() || nowMs < lastRunMs) {
+    boolean isFirstRun = front.isEmpty();
+    if (isFirstRun || nowMs < lastRunMs) {
       // This is the first run, or the clock stepped back. The sweep handles the holds that are
       // already due, so that newly due holds do not wait for them.
       front = Optional.of(justBefore(nowMs));
@@ -198,10 +202,18 @@ final class CheckScheduler implements AutoCloseable {
     }
     lastRunMs = nowMs;
     CompletableFuture<?> released = resumeReleases.get();
+    if (isFirstRun) {
+      // Counted here and not at startup, because an engine's first count may read all holds.
+      schedule.setOpen(countUndecided());
+    }
     rateLimiters.beginRun();
     if (!sender.begin(nowMs)) {
       return new RunResult(sender.takeRunning(), FRONT_PAUSE_MS);
     }
+    return sendDue(nowMs, released);
+  }
+
+  private RunResult sendDue(long nowMs, CompletableFuture<?> released) {
     boolean scheduleDone = sender.processSchedule(nowMs);
     boolean frontDone = advanceFront(nowMs);
     boolean sweepDone = sweep(nowMs);
@@ -213,6 +225,14 @@ final class CheckScheduler implements AutoCloseable {
       return new RunResult(settled, FRONT_PAUSE_MS);
     }
     return new RunResult(settled, busy ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
+  }
+
+  private long countUndecided() {
+    return storage.escrow().counts().entrySet().stream()
+        .filter(it ->
+            it.getKey().kind() == HoldKind.TRANSACTION || it.getKey().kind() == HoldKind.PARKED)
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   private boolean unfinished() {

@@ -53,16 +53,14 @@ final class GroupCheckSchedule {
    * The number of transactions that are known to be undecided. Transactions that another server
    * began on the same store may not be counted.
    */
-  private final AtomicLong open;
-
-  /**
-   * @param open the number of transactions that are already undecided
-   */
-  GroupCheckSchedule(long open) {
-    this.open = new AtomicLong(open);
-  }
+  private final AtomicLong open = new AtomicLong();
 
   private record Entry(long atMs, TxHandle handle) {}
+
+  /** Sets the number of undecided transactions to the number that the store has. */
+  void setOpen(long undecided) {
+    open.set(undecided);
+  }
 
   /**
    * Records a new transaction. The transaction gets an entry only above {@link

@@ -140,7 +140,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         policy,
         channel,
         events,
-        new GroupCheckSchedule(undecided(storage)),
+        new GroupCheckSchedule(),
         rules);
   }
 
@@ -310,11 +310,6 @@ public final class TransactionCoordinator implements AutoCloseable {
    */
   public CompletionStage<Void> runDue(long nowMs) {
     return scheduler.runDue(nowMs).settled();
-  }
-
-  private static long undecided(Storage storage) {
-    Map<HoldGroup, Long> counts = storage.escrow().counts();
-    return count(counts, HoldKind.TRANSACTION) + count(counts, HoldKind.PARKED);
   }
 
   private static long count(Map<HoldGroup, Long> counts, HoldKind kind) {

@@ -255,7 +255,7 @@ final class CheckSchedulerTest {
                 Optional.empty()),
             scene.producers,
             events,
-            new GroupCheckSchedule(0),
+            new GroupCheckSchedule(),
             new GroupCheckRateLimiters(CheckPolicy.DEFAULT, scene.producers),
             _ -> {},
             scene.coordinator()::end);

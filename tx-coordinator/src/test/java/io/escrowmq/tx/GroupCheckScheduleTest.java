@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class GroupCheckScheduleTest {
 
-  private final GroupCheckSchedule groupCheckSchedule = new GroupCheckSchedule(0);
+  private final GroupCheckSchedule groupCheckSchedule = new GroupCheckSchedule();
 
   @Test
   void givesEachGroupItsOwnInOrderOfTime() {
@@ -53,7 +53,8 @@ final class GroupCheckScheduleTest {
     groupCheckSchedule.opened("a", handle(GroupCheckSchedule.TRACKING_THRESHOLD + 1), 7);
     assertThat(groupCheckSchedule.size()).isZero();
 
-    GroupCheckSchedule later = new GroupCheckSchedule(GroupCheckSchedule.TRACKING_THRESHOLD);
+    GroupCheckSchedule later = new GroupCheckSchedule();
+    later.setOpen(GroupCheckSchedule.TRACKING_THRESHOLD);
     later.opened("a", handle(1), 7);
     assertThat(later.size()).as("those found at a start count").isOne();
   }

@@ -3,14 +3,11 @@ package io.escrowmq.storage.ignite;
 import static io.escrowmq.storage.ignite.IgniteTable.MQ_HOLD_COUNT;
 
 import io.escrowmq.database.store.writing.GroupOverlay;
-import io.escrowmq.database.store.writing.GroupOverlay.IdState;
-import io.escrowmq.database.store.writing.HeldRow;
 import io.escrowmq.spi.storage.Escrow.HoldGroup;
 import io.escrowmq.spi.storage.HoldKind;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.ignite.table.Tuple;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code mq_hold_count} and its copy in memory. Counting the holds themselves would also
@@ -57,20 +54,8 @@ final class HoldCounts {
   }
 
   private Map<HoldGroup, Long> changedBy(GroupOverlay group) {
-    Map<HoldGroup, Long> changed = new HashMap<>();
-    for (IdState id : group.ids.values()) {
-      add(changed, id.heldBefore, -1);
-      add(changed, id.held, 1);
-    }
-    changed.values().removeIf(difference -> difference == 0);
+    Map<HoldGroup, Long> changed = group.holdCountChanges();
     changed.replaceAll((key, difference) -> counts.getOrDefault(key, 0L) + difference);
     return changed;
-  }
-
-  private static void add(Map<HoldGroup, Long> sums, @Nullable HeldRow hold, long difference) {
-    if (hold != null) {
-      sums.merge(
-          new HoldGroup(hold.entry().kind(), hold.entry().queue().topic()), difference, Long::sum);
-    }
   }
 }

@@ -38,6 +38,7 @@ import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
 import io.escrowmq.storage.jdbc.intake.IntakeRows;
 import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
 import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
+import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
@@ -143,6 +144,7 @@ final class JdbcEngine implements AutoCloseable {
             new QueueHeadCache(),
             new TailCache(options.tailCacheBytes()),
             new DueTimeLowerBounds(),
+            new HoldCountCache(),
             new BucketRegistry(new BucketLimits(options.bucketBytes(), settings.retention())),
             new StoredDecisions());
     try {

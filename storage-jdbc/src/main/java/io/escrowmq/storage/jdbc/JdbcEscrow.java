@@ -22,7 +22,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Query;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/** Reads held messages. All reads go to the database. */
+/** Reads held messages. All reads except the counts go to the database. */
 record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
 
   private static final String GET =
@@ -78,13 +78,6 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
       select hold_id, state, queue_offset, position, decided_ms from mq_decision
       where decided_ms >= :sinceMs and hold_id <above> :from
       order by hold_id fetch first :limit rows only\
-      """;
-
-  private static final String COUNTS =
-      """
-      select h.kind, q.topic, count(*) as holds
-      from mq_hold h join mq_queue q on q.queue_id = h.queue_id
-      group by h.kind, q.topic\
       """;
 
   private static final HoldId FIRST = new HoldId(0, 0);
@@ -218,14 +211,8 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return readers.read(handle ->
-        handle
-            .createQuery(COUNTS)
-            .map((row, _) ->
-                Map.entry(
-                    new HoldGroup(HoldKind.ofCode(row.getInt("kind")), row.getString("topic")),
-                    row.getLong("holds")))
-            .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
+    readers.checkOpen();
+    return cache.holdCounts().get(() -> readers.read(HoldCountQuery::run));
   }
 
   private HoldEntry entry(ResultSet row, StatementContext context) throws SQLException {

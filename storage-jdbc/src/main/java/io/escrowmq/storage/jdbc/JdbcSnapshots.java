@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SnapshotReads;
+import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.QueueHeadLoader;
 import java.util.function.Function;
@@ -39,6 +40,7 @@ record JdbcSnapshots(
               new QueueHeadCache(),
               new TailCache(0),
               new DueTimeLowerBounds(),
+              new HoldCountCache(),
               new BucketRegistry(bucketRegistry.limits()),
               decisions.snapshot());
       boolean _ =

@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Escrow.HoldGroup;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -16,6 +20,7 @@ import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +42,7 @@ final class RewindTest {
   private static final QueueId ORDERS = new QueueId("orders", 0);
   private static final QueueId PAYMENTS = new QueueId("payments", 3);
   private static final List<String> TABLES =
-      List.of("mq_group", "mq_queue", "mq_message", "mq_row");
+      List.of("mq_group", "mq_queue", "mq_message", "mq_row", "mq_hold");
 
   private H2Store store;
 
@@ -216,6 +221,33 @@ final class RewindTest {
       awaitHealth(storage, StorageHealth::writable);
       assertThat(append(storage, ORDERS, 1).outcome(0).queueOffset()).isEqualTo(5);
       assertThat(rewinds(storage)).isEmpty();
+    }
+  }
+
+  @Test
+  void holdsAreCountedOncePerSessionAndAgainAfterLostCommits() throws SQLException {
+    HoldId id = new HoldId(1, 1);
+    Map<HoldGroup, Long> delayed = Map.of(new HoldGroup(HoldKind.DELAY, "orders"), 1L);
+    try (Storage storage = store.open()) {
+      Message message = SampleMessages.message(ORDERS, "held");
+      H2Store.write(
+          storage,
+          WriteBatch.of(new Mutation.Hold(id, ORDERS, message, HoldKind.DELAY, 1, Bytes.EMPTY)));
+      assertThat(storage.escrow().counts()).isEqualTo(delayed);
+      backUp();
+      Mutation park = new Mutation.Reschedule(id, HoldKind.PARKED, 1, Bytes.EMPTY);
+      H2Store.write(storage, new WriteBatch(List.of(park), Optional.of(Durability.WRITTEN)));
+      store.execute("alter table mq_hold rename to hidden");
+      assertThat(storage.escrow().counts())
+          .isEqualTo(Map.of(new HoldGroup(HoldKind.PARKED, "orders"), 1L));
+      store.execute("alter table hidden rename to mq_hold");
+
+      failOver();
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(StorageException.Unavailable.class)
+          .until(storage.escrow()::counts, delayed::equals);
     }
   }
 

@@ -213,6 +213,7 @@ public final class GroupCommitWriter implements Runnable {
   private void finish(PreparedGroup preparedGroup) {
     GroupOverlay committed = preparedGroup.overlay();
     if (preparedGroup.changes()) {
+      cache.holdCounts().committed(committed.counters.lastGroup, committed.holdCountChanges());
       committed.publish(cache.tail(), cache.dueTimeLowerBounds());
     }
     if (preparedGroup.significant()) {
@@ -369,6 +370,7 @@ public final class GroupCommitWriter implements Runnable {
       // connections, and then the bounds that their reads have raised.
       ownership.connectionFactory().primary().invalidate();
       cache.dueTimeLowerBounds().reset();
+      cache.holdCounts().reset();
       receiptDispatcher.notifyGrown(opened.grown());
       if (needsProbe && !probe()) {
         return false;

@@ -14,5 +14,6 @@ public record OwnerCache(
     QueueHeadCache queueHeadCache,
     TailCache tail,
     DueTimeLowerBounds dueTimeLowerBounds,
+    HoldCountCache holdCounts,
     BucketRegistry bucketRegistry,
     StoredDecisions decisions) {}

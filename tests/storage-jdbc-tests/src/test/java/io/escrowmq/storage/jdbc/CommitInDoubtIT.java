@@ -56,6 +56,7 @@ class CommitInDoubtIT {
         assertThat(receipt.outcome(0).queueOffset())
             .isEqualTo(storage.log().bounds(QUEUE).max() - 1);
         assertThat(storage.escrow().status(hold).state()).isEqualTo(HoldStatus.State.HELD);
+        assertThat(storage.escrow().counts().values()).containsExactly(round + 1L);
       }
       int written = ROUNDS + ROUNDS * (ROUNDS - 1) / 2;
       assertThat(storage.log().bounds(QUEUE).max()).isEqualTo(written);

@@ -4,6 +4,8 @@ import io.escrowmq.database.store.rows.MessageRow;
 import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Escrow.HoldGroup;
+import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
@@ -176,6 +178,24 @@ public final class GroupOverlay {
    */
   public RowState row(RowKey key) {
     return rows.computeIfAbsent(key, ignored -> new RowState(0, null));
+  }
+
+  /** Returns a modifiable map of the group's changes to the numbers of holds, without zeros. */
+  public Map<HoldGroup, Long> holdCountChanges() {
+    Map<HoldGroup, Long> changes = new HashMap<>();
+    for (IdState id : ids.values()) {
+      count(changes, id.heldBefore, -1);
+      count(changes, id.held, 1);
+    }
+    changes.values().removeIf(change -> change == 0);
+    return changes;
+  }
+
+  private static void count(Map<HoldGroup, Long> sums, @Nullable HeldRow hold, long change) {
+    if (hold != null) {
+      HoldEntry entry = hold.entry();
+      sums.merge(new HoldGroup(entry.kind(), entry.queue().topic()), change, Long::sum);
+    }
   }
 
   /** Makes this committed group visible to readers. */

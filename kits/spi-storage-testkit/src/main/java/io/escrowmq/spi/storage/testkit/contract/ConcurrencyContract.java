@@ -3,6 +3,8 @@ package io.escrowmq.spi.storage.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Escrow.HoldGroup;
+import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -14,6 +16,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.Seeds;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +112,8 @@ public abstract class ConcurrencyContract extends StorageContract {
       List<Message> all = readAll(queue);
       assertThat(all).hasSizeGreaterThanOrEqualTo((int) max);
     }
+    // An engine that loads its counters at their first use does so amid writes.
+    assertThat(storage().escrow().counts().values()).allMatch(count -> count > 0);
     HoldStatus status = storage().escrow().status(id);
     if (status.state() == HoldStatus.State.RELEASED) {
       assertThat(textAt(status.position())).contains(id.toString());
@@ -143,11 +148,13 @@ public abstract class ConcurrencyContract extends StorageContract {
     }
     assertThat(storage().escrow().counts().values().stream().mapToLong(n -> n).sum())
         .isEqualTo(live);
-    int scanned = 0;
+    Map<HoldGroup, Long> recounted = new HashMap<>();
     for (HoldKind kind : HoldKind.values()) {
-      scanned += storage().escrow().scan(kind, Optional.empty(), IDS).size();
+      for (HoldEntry hold : storage().escrow().scan(kind, Optional.empty(), IDS)) {
+        recounted.merge(new HoldGroup(kind, hold.queue().topic()), 1L, Long::sum);
+      }
     }
-    assertThat(scanned).isEqualTo(live);
+    assertThat(storage().escrow().counts()).isEqualTo(recounted);
   }
 
   private HoldStatus.State expectedState(HoldId id) {
