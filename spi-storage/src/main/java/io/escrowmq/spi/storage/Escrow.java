@@ -11,12 +11,18 @@ import java.util.function.Predicate;
  */
 public interface Escrow {
 
-  /** Returns the held message with its body, or empty if the id is not currently held. */
+  /**
+   * Returns the held message with its body, or empty if the id is not currently held.
+   *
+   * <p>Cost: a lookup, plus the body.
+   */
   Optional<HeldMessage> get(HoldId id);
 
   /**
    * Returns the status of a hold id: held, released, discarded, or unknown. A released or discarded
    * id becomes unknown after {@code StorageSettings.decisionRetention}.
+   *
+   * <p>Cost: a lookup.
    */
   HoldStatus status(HoldId id);
 
@@ -24,18 +30,27 @@ public interface Escrow {
    * Returns the holds of the kind whose wake-up time is before the given time, ordered by wake-up
    * time and id, starting after the cursor.
    *
+   * <p>Cost: a page, without bodies, even if many holds share one wake-up time. The broker polls
+   * the first page, so an engine must not step over all decided holds in each call.
+   *
    * @param after the last entry of the previous page; empty for the first page
    * @param beforeMs exclusive, in milliseconds since the epoch
    */
   List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit);
 
-  /** All holds of the kind in id order, beginning after the id. */
+  /**
+   * All holds of the kind in id order, beginning after the id.
+   *
+   * <p>Cost: a page, without bodies.
+   */
   List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit);
 
   /**
    * Returns the holds of the kind whose message has the key, in id order. One call scans a bounded
    * number of holds, so a page without matches may be followed by more pages. An engine that can
    * match keys without reading each message should override this method.
+   *
+   * <p>Cost: a page of {@code scanLimit} holds, possibly with their bodies.
    *
    * @param key one of the space-separated words of the KEYS property
    * @param after the hold after which to start; empty to start at the beginning
@@ -75,11 +90,19 @@ public interface Escrow {
    * Returns the released and discarded holds that the store still remembers, in id order, starting
    * after the id.
    *
+   * <p>Cost: a page, plus the expired decisions in its range that retention has not deleted yet.
+   *
    * @param after the last id of the previous page; empty for the first page
    */
   List<DecidedHold> decided(Optional<HoldId> after, int limit);
 
-  /** Number of live holds by kind and target topic; pairs with no holds are absent. */
+  /**
+   * Number of live holds by kind and target topic; pairs with no holds are absent.
+   *
+   * <p>Cost: cheap, in proportion to the number of pairs. The counts are exact, and include every
+   * batch that has its receipt. The first call after the store was opened or has reconnected may
+   * count all holds, but must not delay writes.
+   */
   Map<HoldGroup, Long> counts();
 
   /** The grouping key of {@link #counts()}. */

@@ -18,6 +18,8 @@ public interface IntakeTable extends AutoCloseable {
    * Checks that the table exists, has a known version, is readable, and that no other store is
    * consuming its rows.
    *
+   * <p>Cost: a few lookups.
+   *
    * @return a random number chosen when the table was created, which is part of its messages'
    *     unique keys
    */
@@ -25,6 +27,8 @@ public interface IntakeTable extends AutoCloseable {
 
   /**
    * Reads committed rows in id order.
+   *
+   * <p>Cost: a page, plus the bodies.
    *
    * @param maxBytes the limit on the total body size; one row is returned regardless of its size
    */
@@ -45,7 +49,12 @@ public interface IntakeTable extends AutoCloseable {
    */
   void await(Duration timeout, boolean idle);
 
-  /** Returns the table's statistics. */
+  /**
+   * Returns the table's statistics.
+   *
+   * <p>Cost: counts up to {@link IntakeFigures#MAX_COUNTED} waiting rows, and as many rejected
+   * rows.
+   */
   IntakeFigures figures();
 
   @Override

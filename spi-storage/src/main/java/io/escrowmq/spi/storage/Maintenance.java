@@ -10,6 +10,9 @@ public interface Maintenance {
   /**
    * Deletes the data that has expired under the store's retention policy; undecided holds are kept.
    * Age is determined by {@link #clock()}, never by a single reading of the wall clock.
+   *
+   * <p>Cost: in proportion to the expired data and the number of queues, not to the data that
+   * stays. Writes wait for at most one bounded step at a time.
    */
   void retain();
 
@@ -24,42 +27,60 @@ public interface Maintenance {
   /**
    * Returns the clock that determines the age of stored data, or empty if the engine uses the wall
    * clock.
+   *
+   * <p>Cost: cheap.
    */
   default Optional<RetentionClock> clock() {
     return Optional.empty();
   }
 
-  /** Persists in-memory state, which bounds the recovery work at the next start. */
+  /**
+   * Persists in-memory state, which bounds the recovery work at the next start.
+   *
+   * <p>Cost: in proportion to the changes since the last checkpoint.
+   */
   void checkpoint();
 
   /**
    * Reads everything back and compares checksums.
+   *
+   * <p>Cost: reads the whole store.
    *
    * @throws StorageException.Corrupt naming the first damaged range
    */
   Verification verify();
 
   /**
-   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Includes the
-   * values of {@link #usage}.
+   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Includes the values
+   * of {@link #usage}.
+   *
+   * <p>Cost: cheap.
    */
   Map<String, Long> statistics();
 
   /**
    * Returns the space that the store uses and has left, on which the broker bases its disk guard
-   * and its warnings. Cheap. The default reads {@link #statistics}; an engine that overrides this
-   * method adds the result to its statistics with {@link StorageUsage#addTo}.
+   * and its warnings. The default reads {@link #statistics}; an engine that overrides this method
+   * adds the result to its statistics with {@link StorageUsage#addTo}.
+   *
+   * <p>Cost: cheap.
    */
   default StorageUsage usage() {
     return StorageUsage.fromStatistics(statistics());
   }
 
-  /** Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap. */
+  /**
+   * Returns whether the store accepts writes and, if not, the reason and the remedy.
+   *
+   * <p>Cost: cheap.
+   */
   StorageHealth health();
 
   /**
    * Returns the log in which the engine records its slow operations, for the metric of slow sends.
    * The broker calls this method once, and adds the JVM's pauses to the log.
+   *
+   * <p>Cost: cheap.
    */
   default Optional<StallLog> stalls() {
     return Optional.empty();

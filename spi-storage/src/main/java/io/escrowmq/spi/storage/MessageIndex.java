@@ -6,7 +6,12 @@ import java.util.Optional;
 /** Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O. */
 public interface MessageIndex {
 
-  /** Messages that match the query, newest store time first, copied to the heap. */
+  /**
+   * Messages that match the query, newest store time first, copied to the heap.
+   *
+   * <p>Cost: a page, plus the bodies, and a lookup in each partition of the index. An engine may
+   * also examine the messages that have the value but are trimmed or outside the time range.
+   */
   Answer find(Query query);
 
   /** Which property of the message is looked up. */

@@ -7,6 +7,8 @@ import java.util.Optional;
  * Leases with fencing epochs, which determine the writer of each scope when several servers share a
  * store. On a single-node engine, every acquisition succeeds once the previous lease was released
  * or has expired. Thread-safe.
+ *
+ * <p>Cost: each method makes a lookup, and at most one write.
  */
 public interface Ownership {
 

@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * The registry of the servers that share a store. Blocking and thread-safe. Every method throws
  * {@link StorageException.Unavailable} if the store does not respond.
+ *
+ * <p>Cost: each method accesses at most one entry for each server.
  */
 public interface ServerRegister {
 

@@ -8,6 +8,8 @@ import java.util.Optional;
  * The leases of a {@link SharedStore}. Expiry is determined only by the store's clock. Blocking and
  * thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not
  * respond.
+ *
+ * <p>Cost: {@link #shards} reads one entry for each shard; the other methods access one entry.
  */
 public interface ShardLeases {
 

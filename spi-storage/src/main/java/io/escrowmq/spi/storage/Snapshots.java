@@ -21,6 +21,8 @@ public sealed interface Snapshots {
      * hard-linked if the file system allows it, so little is copied. The links must be replaced by
      * copies before a store is opened on the snapshot. Nothing is synced.
      *
+     * <p>Cost: a link for each immutable file, and a copy of the other files.
+     *
      * @param directory a new directory on the store's file system
      * @return the immutable files that {@link Maintenance#verify} checks completely against
      *     checksums; the caller must checksum the other files
@@ -34,6 +36,9 @@ public sealed interface Snapshots {
 
     /**
      * Reads from a snapshot, with no time limit.
+     *
+     * <p>Cost: a lookup for each queue, plus the reads. The database keeps old row versions until
+     * the call returns.
      *
      * @param reader called on the caller's thread with a view that is invalid after the call
      * @throws StorageException.Unavailable if the database does not respond

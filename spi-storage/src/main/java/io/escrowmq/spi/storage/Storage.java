@@ -11,6 +11,17 @@ import java.util.concurrent.CompletionStage;
  * configured) and visible to every reader of this interface. The offsets of a queue have no gaps,
  * start at 0 and follow the order of receipts. Every acknowledged batch survives a crash; an
  * unacknowledged batch survives either completely or not at all.
+ *
+ * <p>Each call states its cost, on which the broker relies:
+ *
+ * <ul>
+ *   <li><em>Cheap</em>: reads memory or counters, and never visits messages, holds or rows.
+ *       Monitoring may make the call for each object that it lists.
+ *   <li>A <em>lookup</em>: a fixed number of index searches, however often the entry was rewritten.
+ *   <li>A <em>page</em>: at most one lookup for each returned entry, wherever the cursor is. A page
+ *       may also step over deleted entries in its range that the engine has not reclaimed yet, so a
+ *       caller that deletes entries continues at its cursor.
+ * </ul>
  */
 public interface Storage extends StoreReads, AutoCloseable {
 
@@ -40,6 +51,9 @@ public interface Storage extends StoreReads, AutoCloseable {
    *
    * <p>Once a batch has its receipt, even if the batch changed nothing, every batch submitted
    * earlier has either been applied or never will be.
+   *
+   * <p>Cost: a lookup for each mutation, plus the bytes that the batch stores or releases. A trim
+   * leaves unbounded deletions to {@link Maintenance#retain}.
    *
    * @throws IllegalArgumentException (possibly as the stage's failure) if a mutation is
    *     inconsistent: a message addressed to another queue, an invalid table name or an empty key

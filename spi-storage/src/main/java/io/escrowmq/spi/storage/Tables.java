@@ -18,13 +18,19 @@ public interface Tables {
   /** The maximum value size in bytes. */
   int MAX_VALUE_BYTES = 1024 * 1024;
 
-  /** The row with this key. */
+  /**
+   * The row with this key.
+   *
+   * <p>Cost: a lookup.
+   */
   Optional<TableRow> get(String table, Bytes key);
 
   /**
    * Returns the rows with these keys, omitting keys without a row. Each row is read as by {@link
    * #get}, so the result is not a consistent snapshot. An engine backed by a database should
    * override this loop.
+   *
+   * <p>Cost: a lookup for each key.
    */
   default Map<Bytes, TableRow> getAll(String table, List<Bytes> keys) {
     Map<Bytes, TableRow> rows = HashMap.newHashMap(keys.size());
@@ -35,10 +41,16 @@ public interface Tables {
   /**
    * Rows whose key begins with the prefix, in key order, beginning after the given key.
    *
+   * <p>Cost: a page. Rows outside the prefix cost nothing.
+   *
    * @param prefix {@link Bytes#EMPTY} for all rows
    */
   List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit);
 
-  /** Names of the tables that have rows, in order. */
+  /**
+   * Names of the tables that have rows, in order.
+   *
+   * <p>Cost: a page with one row of each table.
+   */
   List<String> names();
 }
