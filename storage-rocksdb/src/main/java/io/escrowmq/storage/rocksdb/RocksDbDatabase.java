@@ -173,8 +173,8 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       return families.get(families.handle(family), options, key);
     }
 
-    void scan(StoreFamily family, byte[] from, RowVisitor visitor) {
-      families.scan(families.handle(family), options, from, visitor);
+    void scan(StoreFamily family, byte[] from, byte[] end, RowVisitor visitor) {
+      families.scan(family, options, from, end, visitor);
     }
   }
 

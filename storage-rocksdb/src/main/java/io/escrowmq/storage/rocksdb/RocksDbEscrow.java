@@ -12,11 +12,9 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Reads held messages, from one snapshot where several rows must be consistent. Thread-safe. */
 record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Escrow {
@@ -60,7 +58,7 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
             .map(last -> RowKeys.after(RowKeys.due(kind, last.wakeAtMs(), last.id())))
             .orElseGet(() -> RowKeys.due(kind, Long.MIN_VALUE, FIRST_ID));
     byte[] end = RowKeys.due(kind, beforeMs, FIRST_ID);
-    return entries(StoreFamily.DUE, from, limit, key -> Arrays.compareUnsigned(key, end) < 0);
+    return entries(StoreFamily.DUE, from, end, limit);
   }
 
   @Override
@@ -69,7 +67,7 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
         after
             .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
             .orElseGet(() -> RocksDbKeys.kind(kind));
-    return entries(StoreFamily.KINDS, from, limit, key -> key[0] == kind.code());
+    return entries(StoreFamily.KINDS, from, RowKeys.afterPrefix(RocksDbKeys.kind(kind)), limit);
   }
 
   @Override
@@ -95,15 +93,15 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
   }
 
   /** Scans an index whose keys end with hold ids, and returns those holds. */
-  private List<HoldEntry> entries(
-      StoreFamily index, byte[] from, int limit, Predicate<byte[]> wanted) {
+  private List<HoldEntry> entries(StoreFamily index, byte[] from, byte[] end, int limit) {
     return database.withSnapshot(snapshotView -> {
       List<HoldEntry> found = new ArrayList<>();
       snapshotView.scan(
           index,
           from,
+          end,
           (key, value) -> {
-            if (found.size() >= limit || !wanted.test(key)) {
+            if (found.size() >= limit) {
               return false;
             }
             HoldId id = RowKeys.lastId(key);
@@ -111,7 +109,7 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
             if (row != null) {
               found.add(RocksDbHoldRow.decode(id, row).entry());
             }
-            return true;
+            return found.size() < limit;
           });
       return found;
     });

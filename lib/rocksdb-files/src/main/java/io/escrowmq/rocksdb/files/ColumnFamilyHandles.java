@@ -3,6 +3,7 @@ package io.escrowmq.rocksdb.files;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.StorageException;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /**
  * The column families of an open database. All access happens within {@link #enter()}: {@link
@@ -107,6 +109,24 @@ public final class ColumnFamilyHandles<F extends Enum<F>> {
   /** Visits rows in key order, starting at the given key. */
   public void scan(F family, byte[] from, RowVisitor visitor) {
     scan(handle(family), reading, from, visitor);
+  }
+
+  /**
+   * Visits the rows with keys in {@code [from, end)}. Unlike a visitor that stops at the first key
+   * outside its range, this scan does not step over the tombstones that follow the range.
+   */
+  public void scan(F family, byte[] from, byte[] end, RowVisitor visitor) {
+    scan(family, reading, from, end, visitor);
+  }
+
+  public void scan(F family, ReadOptions options, byte[] from, byte[] end, RowVisitor visitor) {
+    try (Access _ = enter();
+        Slice upperBound = new Slice(end);
+        ReadOptions bounded = new ReadOptions(options).setIterateUpperBound(upperBound)) {
+      if (Arrays.compareUnsigned(from, end) < 0) {
+        scan(handle(family), bounded, from, visitor);
+      }
+    }
   }
 
   public void scan(

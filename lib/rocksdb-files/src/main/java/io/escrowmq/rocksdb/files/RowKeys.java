@@ -75,20 +75,20 @@ public final class RowKeys {
     return new String(rowKey, 0, end, UTF_8);
   }
 
-  /**
-   * Returns a key that is greater than every row of the table and less than any row of the next
-   * table.
-   */
-  static byte[] afterTable(String table) {
-    byte[] name = table.getBytes(UTF_8);
-    byte[] end = Arrays.copyOf(name, name.length + 1);
-    end[name.length] = 1;
-    return end;
-  }
-
   public static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  /** Returns the smallest key above all keys with the prefix, which must have a byte below 0xff. */
+  public static byte[] afterPrefix(byte[] prefix) {
+    int length = prefix.length;
+    while (prefix[length - 1] == (byte) 0xff) {
+      length--;
+    }
+    byte[] end = Arrays.copyOf(prefix, length);
+    end[length - 1]++;
+    return end;
   }
 
   /** Returns the smallest key that is greater than the given one. */

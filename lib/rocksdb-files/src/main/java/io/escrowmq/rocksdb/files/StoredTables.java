@@ -35,12 +35,12 @@ public record StoredTables<F extends Enum<F>>(ColumnFamilyHandles<F> database, F
     database.scan(
         rows,
         from,
+        RowKeys.afterPrefix(wanted),
         (key, value) -> {
-          if (found.size() >= limit || !RowKeys.startsWith(key, wanted)) {
-            return false;
+          if (found.size() < limit) {
+            found.add(decode(Bytes.wrap(Arrays.copyOfRange(key, nameBytes, key.length)), value));
           }
-          found.add(decode(Bytes.wrap(Arrays.copyOfRange(key, nameBytes, key.length)), value));
-          return true;
+          return found.size() < limit;
         });
     return found;
   }
@@ -51,7 +51,7 @@ public record StoredTables<F extends Enum<F>>(ColumnFamilyHandles<F> database, F
     Optional<String> next = tableFrom(new byte[0]);
     while (next.isPresent()) {
       names.add(next.get());
-      next = tableFrom(RowKeys.afterTable(next.get()));
+      next = tableFrom(RowKeys.afterPrefix(RowKeys.row(next.get(), Bytes.EMPTY)));
     }
     return names;
   }

@@ -44,6 +44,7 @@ public final class HoldsView {
   private volatile long expiredBeforeMs;
 
   private final Map<HoldKind, StoredHoldCount> storedHoldCount = new EnumMap<>(HoldKind.class);
+  private final Map<HoldKind, DueIndexHead> dueHeads = new EnumMap<>(HoldKind.class);
 
   /** Counts the holds of a kind in the database, so that lookups can skip kinds without rows. */
   private static final class StoredHoldCount {
@@ -55,6 +56,7 @@ public final class HoldsView {
     this.store = store;
     this.decidedIdFilter = DecidedIdFilter.of(store);
     KINDS.forEach(kind -> storedHoldCount.put(kind, new StoredHoldCount()));
+    KINDS.forEach(kind -> dueHeads.put(kind, new DueIndexHead(lowestDueKey(kind))));
     byte[] prefix = MetadataRows.key(COUNT_PREFIX);
     store.scan(
         ViewFamily.META,
@@ -111,7 +113,7 @@ public final class HoldsView {
     byte[] from =
         after
             .map(entry -> RowKeys.after(RowKeys.due(kind, entry.wakeAtMs(), entry.id())))
-            .orElseGet(() -> RowKeys.due(kind, Long.MIN_VALUE, new HoldId(0, 0)));
+            .orElseGet(() -> lowestDueKey(kind));
     byte[] end = RowKeys.due(kind, beforeMs, new HoldId(0, 0));
     HoldPage page =
         new HoldPage(entry -> RowKeys.due(kind, entry.wakeAtMs(), entry.id()), from, end, limit);
@@ -124,11 +126,9 @@ public final class HoldsView {
         });
     store.scan(
         ViewFamily.DUE,
-        from,
+        dueHead(kind).start(from, end, head -> store.firstKey(ViewFamily.DUE, head, end)),
+        end,
         (key, value) -> {
-          if (page.isFull() || Arrays.compareUnsigned(key, end) >= 0) {
-            return false;
-          }
           HoldId id = RowKeys.lastId(key);
           byte[] row = store.get(ViewFamily.HOLDS, RowKeys.ofKind(kind, id));
           if (row != null) {
@@ -137,7 +137,7 @@ public final class HoldsView {
               page.stored(entry);
             }
           }
-          return true;
+          return !page.isFull();
         });
     return page.holds();
   }
@@ -153,13 +153,12 @@ public final class HoldsView {
     buffered.forEach(kind, (id, row) -> page.buffered(row.entry()));
     store.scan(
         ViewFamily.HOLDS,
-        from,
+        // The range of a kind without rows may still have tombstones.
+        stored(kind).rows.get() == 0 ? end : from,
+        end,
         (key, value) -> {
-          if (page.isFull() || key[0] != kind.code()) {
-            return false;
-          }
           page.stored(HoldRow.decode(kind, RowKeys.lastId(key), value).entry());
-          return true;
+          return !page.isFull();
         });
     return page.holds();
   }
@@ -278,6 +277,7 @@ public final class HoldsView {
    * the database.
    */
   void afterWrite() {
+    dueHeads.values().forEach(DueIndexHead::publish);
     buffered.removeOld();
     for (StoredHoldCount kind : storedHoldCount.values()) {
       kind.rows.addAndGet(-kind.pendingDeletions);
@@ -394,7 +394,9 @@ public final class HoldsView {
     stored(kind).rows.incrementAndGet();
     viewWriteBatch.put(ViewFamily.HOLDS, RowKeys.ofKind(kind, id), row.encode());
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
-      viewWriteBatch.putKey(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
+      byte[] dueKey = RowKeys.due(kind, row.entry().wakeAtMs(), id);
+      viewWriteBatch.putKey(ViewFamily.DUE, dueKey);
+      dueHead(kind).stage(dueKey);
     }
   }
 
@@ -405,6 +407,14 @@ public final class HoldsView {
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
       viewWriteBatch.delete(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
     }
+  }
+
+  private static byte[] lowestDueKey(HoldKind kind) {
+    return RowKeys.due(kind, Long.MIN_VALUE, new HoldId(0, 0));
+  }
+
+  private DueIndexHead dueHead(HoldKind kind) {
+    return Objects.requireNonNull(dueHeads.get(kind));
   }
 
   private StoredHoldCount stored(HoldKind kind) {

@@ -215,6 +215,25 @@ public final class ViewStore implements AutoCloseable {
     families.scan(family, from, visitor);
   }
 
+  /** Visits the rows with keys in {@code [from, end)}. */
+  void scan(ViewFamily family, byte[] from, byte[] end, RowVisitor visitor) {
+    families.scan(family, from, end, visitor);
+  }
+
+  /** Returns the first key in {@code [from, end)}, or {@code end} if there is none. */
+  byte[] firstKey(ViewFamily family, byte[] from, byte[] end) {
+    byte[][] first = {end};
+    scan(
+        family,
+        from,
+        end,
+        (key, _) -> {
+          first[0] = key;
+          return false;
+        });
+    return first[0];
+  }
+
   /**
    * Returns the greatest key of the family that is less than or equal to the given key, or null.
    */
