@@ -1,10 +1,12 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.Heartbeat.ConsumeFrom;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.Message;
@@ -52,7 +54,6 @@ final class OffsetsTest {
   @Test
   void collectsOffsetsThatComeWithPulls() {
     pullWithOffset(0);
-    assertThat(fixture.broker.offsets().committed("readers", QUEUE, false)).hasValue(0);
     assertThat(rows()).isZero();
     pullWithOffset(7);
     pullWithOffset(-1);
@@ -61,13 +62,100 @@ final class OffsetsTest {
     assertThat(fixture.broker.offsets().committed("readers", QUEUE, false)).hasValue(7);
   }
 
+  @Test
+  void reportsNoOffsetThatACrashWouldTakeBack() {
+    fixture.broker.offsets().commit("readers", QUEUE, 523);
+    pullWithOffset(529);
+    GroupProgress progress = fixture.broker.operations().groups().progress();
+    assertThat(progress.of("readers")).containsEntry(QUEUE, 523L);
+    assertThat(progress.all().get("readers")).containsEntry(QUEUE, 523L);
+
+    assertThat(committed()).isEqualTo(529);
+    fixture.storage.failWith(new StorageException.Closed());
+    fixture.broker.close();
+    fixture.storage.failWith(null);
+    fixture.restart();
+    assertThat(committed()).isEqualTo(529);
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotReportAnOffsetThatItCannotStore() {
+    pullWithOffset(529);
+    fixture.storage.failWith(new StorageException.Fenced("another member leads"));
+    assertThatThrownBy(this::committed).hasMessageContaining("another member leads");
+
+    fixture.storage.failWith(StorageException.fatal("the store is read-only", "Replace the disk."));
+    assertThat(committed()).isEqualTo(529);
+  }
+
+  @Test
+  void theFormerOwnerOfAQueueDoesNotUndoTheProgressOfTheNewOwner() {
+    join("new");
+    pullWithOffset("new", 529);
+
+    commit("", 523);
+    assertThat(committed()).as("before the former owner's heartbeat").isEqualTo(529);
+    join("former");
+    pullWithOffset("former", 523);
+    pullWithOffset("former", 524);
+    commit("former", 525);
+    assertThat(committed()).isEqualTo(529);
+  }
+
+  @Test
+  void aPushConsumersThreadsDoNotUndoEachOthersCommits() {
+    join("only");
+    pullWithOffset("only", 520);
+    pullWithOffset("only", 529);
+    commit("only", 523);
+    assertThat(committed()).isEqualTo(529);
+
+    commit("only", 540);
+    pullWithOffset("only", 535);
+    assertThat(committed()).isEqualTo(540);
+  }
+
+  @Test
+  void seeksAndToolsMoveAnOffsetBack() {
+    commit("not a push consumer", 600);
+    join("only");
+    commit("only", 529);
+    assertThat(committed()).isEqualTo(529);
+    commit("only", 100);
+    assertThat(committed()).isEqualTo(100);
+    fixture.broker.offsets().commit("readers", QUEUE, 50);
+    commit("other", 60);
+    assertThat(committed()).isEqualTo(60);
+  }
+
+  private void join(String clientId) {
+    fixture
+        .broker
+        .groups()
+        .heartbeat(
+            new FakeConnection(clientId),
+            BrokerFixture.consumer(clientId, "readers", "orders", "*"));
+  }
+
+  private void commit(String clientId, long offset) {
+    fixture.broker.offsets().commit("readers", QUEUE, offset, clientId);
+  }
+
+  private long committed() {
+    return fixture.broker.offsets().committed("readers", QUEUE, false).orElseThrow();
+  }
+
   private void pullWithOffset(long offset) {
+    pullWithOffset("", offset);
+  }
+
+  private void pullWithOffset(String clientId, long offset) {
     PullRequest plain = BrokerFixture.pull(new FakeConnection("c"), QUEUE, 0, 0);
     BrokerFixture.get(
             fixture.pull(
                 new PullRequest(
                     plain.connection(),
-                    "",
+                    clientId,
                     "readers",
                     QUEUE,
                     0,

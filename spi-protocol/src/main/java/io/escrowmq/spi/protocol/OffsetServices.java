@@ -34,6 +34,16 @@ public interface OffsetServices {
    */
   void commit(String consumerGroup, QueueId queue, long offset);
 
+  /**
+   * Stores the offset of a consumer that commits automatically. An outdated commit, such as that of
+   * a queue's former owner, does not undo the progress of a live push consumer.
+   *
+   * @param clientId the id in the consumer's heartbeats; empty if no heartbeat has arrived yet
+   */
+  default void commit(String consumerGroup, QueueId queue, long offset, String clientId) {
+    commit(consumerGroup, queue, offset);
+  }
+
   /** Returns the first offset and the next offset of a queue. */
   QueueBounds bounds(QueueId queue);
 

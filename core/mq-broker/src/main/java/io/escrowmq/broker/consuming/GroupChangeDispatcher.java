@@ -2,6 +2,7 @@ package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
+import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -22,6 +23,7 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
 
   private final ConsumerGroups consumers;
   private final OffsetResetFences fences;
+  private final StaleCommitFilter staleCommits;
   private final PullWaiters pulls;
   private final PopService pops;
   private final DeliveryTracker deliveries;
@@ -34,14 +36,16 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
       DeliveryTracker deliveries) {
     this.consumers = consumers;
     this.fences = fences;
+    this.staleCommits = new StaleCommitFilter(consumers);
     this.pulls = pulls;
     this.pops = pops;
     this.deliveries = deliveries;
   }
 
   @Override
-  public boolean acceptsCommit(String group, QueueId queue, long offset) {
-    return fences.acceptsCommit(group, queue, offset);
+  public boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
+    return fences.acceptsCommit(group, queue, offset)
+        && staleCommits.accepts(group, queue, offset, source);
   }
 
   @Override
@@ -53,12 +57,14 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   @Override
   public void onOffsetsDeleted(String group) {
     fences.remove(group);
+    staleCommits.remove(group);
     pops.onOffsetsDeleted(group);
   }
 
   @Override
   public void onReset(String group, Map<QueueId, Long> offsets) {
     fences.add(group, offsets);
+    staleCommits.remove(group);
     offsets.keySet().forEach(queue -> deliveries.remove(group, queue));
   }
 
@@ -85,5 +91,9 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   public void resumed(String group) {
     pulls.wake(group);
     pops.wake(group);
+  }
+
+  void expire() {
+    staleCommits.expire();
   }
 }

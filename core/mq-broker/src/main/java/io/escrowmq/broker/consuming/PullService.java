@@ -7,6 +7,7 @@ import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
+import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
@@ -163,6 +164,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   /** Removes expired queue locks, and forgets whether idle groups used pull or POP. */
   public void expire() {
     locks.expire();
+    changes.expire();
     deliveries.expire(registry.consumers()::online);
     registry.consumers().modes().expire();
   }
@@ -316,7 +318,8 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     if (offsetValid
         && offset >= 0
         && rewindGuard.mayCommit(request.consumerGroup(), request.queue(), offset)) {
-      offsets.commitAsync(request.consumerGroup(), request.queue(), offset);
+      CommitSource source = new CommitSource(CommitSource.Kind.PULL, request.clientId());
+      offsets.commitAsync(request.consumerGroup(), request.queue(), offset, source);
     }
   }
 

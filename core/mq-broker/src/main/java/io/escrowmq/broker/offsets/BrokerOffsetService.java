@@ -16,8 +16,10 @@ import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -56,7 +58,7 @@ public final class BrokerOffsetService implements OffsetServices {
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
     return BrokerExceptions.translate(() -> {
-      OptionalLong stored = table.find(consumerGroup, queue);
+      OptionalLong stored = findStored(consumerGroup, queue);
       if (stored.isPresent() || !zeroIfYoung) {
         return stored;
       }
@@ -64,8 +66,31 @@ public final class BrokerOffsetService implements OffsetServices {
     });
   }
 
+  /** A store that stays unwritable must not keep consumers from starting and reading it. */
+  private OptionalLong findStored(String consumerGroup, QueueId queue) {
+    try {
+      return table.findFlushed(consumerGroup, queue);
+    } catch (BrokerException e) {
+      if (e.code() == ErrorCode.STORE_FULL
+          || (e.getCause() instanceof StorageException.Unavailable failure
+              && failure.kind() == StorageException.Kind.FATAL)) {
+        return table.find(consumerGroup, queue);
+      }
+      throw e;
+    }
+  }
+
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
+    commit(consumerGroup, queue, offset, CommitSource.OTHER);
+  }
+
+  @Override
+  public void commit(String consumerGroup, QueueId queue, long offset, String clientId) {
+    commit(consumerGroup, queue, offset, new CommitSource(CommitSource.Kind.REQUEST, clientId));
+  }
+
+  private void commit(String consumerGroup, QueueId queue, long offset, CommitSource source) {
     check(topics, consumerGroup, queue, offset);
     checks.requireNotStreamInput(consumerGroup, queue.topic());
     BrokerExceptions.run(() -> {
@@ -78,7 +103,7 @@ public final class BrokerOffsetService implements OffsetServices {
             "Pull again: the response has the offset at which to continue. To skip the messages on"
                 + " purpose, reset the group's offsets.");
       }
-      table.commit(consumerGroup, queue, offset);
+      table.commit(consumerGroup, Map.of(queue, offset), source);
     });
   }
 

@@ -28,9 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores consumer offsets as rows of the table {@code offsets}, with the key {@code
  * group@topic@queue} in UTF-8 and a big-endian int64 value. The byte 1 follows if an operator's
- * reset wrote the row. Readers see the newest offset immediately. An explicit commit waits until it
- * is written, together with all other offsets accepted so far. Offsets carried by pull requests are
- * collected in memory and flushed shortly afterwards. Thread-safe.
+ * reset wrote the row. The broker acts on the newest offset immediately, but reports only stored
+ * offsets, which a crash cannot take back. An explicit commit waits until it is written, together
+ * with all other offsets accepted so far. Offsets carried by pull requests are collected in memory
+ * and flushed shortly afterwards. Thread-safe.
  */
 public final class OffsetTable implements AutoCloseable {
 
@@ -92,7 +93,7 @@ public final class OffsetTable implements AutoCloseable {
   public interface OffsetListener {
 
     /** Whether a commit takes effect. Called under the table's lock, and must not block. */
-    default boolean acceptsCommit(String group, QueueId queue, long offset) {
+    default boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
       return true;
     }
 
@@ -112,8 +113,13 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Accepts an offset, which is written within the flush interval. Never blocks for I/O. */
   public void commitAsync(String group, QueueId queue, long offset) {
+    commitAsync(group, queue, offset, CommitSource.OTHER);
+  }
+
+  /** Like {@link #commitAsync(String, QueueId, long)}, for the commit of a consumer. */
+  public void commitAsync(String group, QueueId queue, long offset, CommitSource source) {
     synchronized (lock) {
-      if (!offsetListener.acceptsCommit(group, queue, offset)) {
+      if (!offsetListener.acceptsCommit(group, queue, offset, source)) {
         return;
       }
       accepted.put(new Key(group, queue), offset);
@@ -215,11 +221,15 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Accepts the offsets of several queues and returns when they have been written together. */
   public void commit(String group, Map<QueueId, Long> offsets) {
+    commit(group, offsets, CommitSource.OTHER);
+  }
+
+  void commit(String group, Map<QueueId, Long> offsets, CommitSource source) {
     Map<QueueId, Long> valid = new HashMap<>(offsets);
     synchronized (lock) {
       valid
           .entrySet()
-          .removeIf(it -> !offsetListener.acceptsCommit(group, it.getKey(), it.getValue()));
+          .removeIf(it -> !offsetListener.acceptsCommit(group, it.getKey(), it.getValue(), source));
       valid.forEach((queue, offset) -> accepted.put(new Key(group, queue), offset));
     }
     valid.forEach((queue, offset) -> offsetListener.onOffsetChanged(group, queue, offset));
@@ -252,6 +262,10 @@ public final class OffsetTable implements AutoCloseable {
         return OptionalLong.of(newest);
       }
     }
+    return findStored(key);
+  }
+
+  private OptionalLong findStored(Key key) {
     return storage
         .tables()
         .get(TABLE, key.bytes())
@@ -272,30 +286,46 @@ public final class OffsetTable implements AutoCloseable {
     if (pending) {
       flush();
     }
-    return find(group, queue);
+    return findStored(key);
   }
 
   /** Returns all offsets of the group. Reads the store. */
   public Map<QueueId, Long> all(String group) {
-    return read(Bytes.utf8(group + "@")).getOrDefault(group, Map.of());
+    return read(Bytes.utf8(group + "@"), unwritten()).getOrDefault(group, Map.of());
   }
 
   /** Returns the offsets of all groups, in name order of the groups. Scans the store once. */
   public Map<String, Map<QueueId, Long>> all() {
-    return read(Bytes.EMPTY);
+    return read(Bytes.EMPTY, unwritten());
   }
 
-  private Map<String, Map<QueueId, Long>> read(Bytes prefix) {
+  /** Like {@link #all(String)}, without the offsets that are not written yet. */
+  public Map<QueueId, Long> stored(String group) {
+    return read(Bytes.utf8(group + "@"), Map.of()).getOrDefault(group, Map.of());
+  }
+
+  /** Like {@link #all()}, without the offsets that are not written yet. */
+  public Map<String, Map<QueueId, Long>> stored() {
+    return read(Bytes.EMPTY, Map.of());
+  }
+
+  /** Must be called before the scan, or an offset that is written in between would be missed. */
+  private Map<Key, Long> unwritten() {
+    synchronized (lock) {
+      Map<Key, Long> unwritten = new HashMap<>(beingWritten);
+      unwritten.putAll(accepted);
+      return unwritten;
+    }
+  }
+
+  private Map<String, Map<QueueId, Long>> read(Bytes prefix, Map<Key, Long> unwritten) {
     Map<String, Map<QueueId, Long>> offsets = new HashMap<>();
     BiConsumer<Key, Long> add =
         (key, offset) ->
             offsets.computeIfAbsent(key.group(), _ -> new HashMap<>()).put(key.queue(), offset);
     TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), PAGE_SIZE)
         .forEach(row -> add.accept(Key.of(row), decode(row)));
-    synchronized (lock) {
-      beingWritten.forEach(add);
-      accepted.forEach(add);
-    }
+    unwritten.forEach(add);
     return new TreeMap<>(offsets);
   }
 

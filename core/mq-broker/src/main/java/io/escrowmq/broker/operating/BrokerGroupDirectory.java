@@ -187,13 +187,13 @@ public final class BrokerGroupDirectory implements GroupDirectory {
 
     @Override
     public Map<QueueId, Long> of(String consumerGroup) {
-      return inTopics(BrokerExceptions.translate(() -> offsets.all(consumerGroup)));
+      return inTopics(BrokerExceptions.translate(() -> offsets.stored(consumerGroup)));
     }
 
     @Override
     public Map<String, Map<QueueId, Long>> all() {
       Map<String, Map<QueueId, Long>> all = new LinkedHashMap<>();
-      BrokerExceptions.translate(offsets::all)
+      BrokerExceptions.translate(offsets::stored)
           .forEach((group, its) -> all.put(group, inTopics(its)));
       return all;
     }

@@ -35,6 +35,11 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
   }
 
   @Override
+  public void commit(String consumerGroup, QueueId queue, long offset, String clientId) {
+    broker.offsets().commit(consumerGroup, queueNumberMapping.toInternal(queue), offset, clientId);
+  }
+
+  @Override
   public QueueBounds bounds(QueueId queue) {
     return broker.offsets().bounds(queueNumberMapping.toInternal(queue));
   }

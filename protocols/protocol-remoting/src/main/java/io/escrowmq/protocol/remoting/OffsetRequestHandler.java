@@ -81,7 +81,13 @@ final class OffsetRequestHandler {
                 group,
                 queue,
                 () -> {
-                  services.offsets().commit(group, queue, offset);
+                  // The official consumers commit one-way. A client that awaits the response
+                  // sets the offset on purpose.
+                  if (request.oneWay()) {
+                    services.offsets().commit(group, queue, offset, from.clientId());
+                  } else {
+                    services.offsets().commit(group, queue, offset);
+                  }
                   return RemotingResponse.success();
                 });
     // A later unlock or sign-off of the client must wait for this commit.

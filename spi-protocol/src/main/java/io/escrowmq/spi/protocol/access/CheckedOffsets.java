@@ -29,10 +29,20 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
 
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
+    requireCommit(consumerGroup, queue, offset);
+    offsets.commit(consumerGroup, queue, offset);
+  }
+
+  @Override
+  public void commit(String consumerGroup, QueueId queue, long offset, String clientId) {
+    requireCommit(consumerGroup, queue, offset);
+    offsets.commit(consumerGroup, queue, offset, clientId);
+  }
+
+  private void requireCommit(String consumerGroup, QueueId queue, long offset) {
     permissionChecker.requireTopicAndGroup(
         queue.topic(), consumerGroup, PermissionChecker.SUB_OR_UPDATE);
     new RetryOffsetGuard(offsets, permissionChecker).require(consumerGroup, queue, offset);
-    offsets.commit(consumerGroup, queue, offset);
   }
 
   @Override
