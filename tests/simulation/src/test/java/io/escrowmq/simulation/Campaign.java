@@ -20,6 +20,7 @@ final class Campaign {
           "compacted",
           "expired",
           "unreachable",
+          "unsynced",
           "refused",
           "guarded",
           "compared",

@@ -3,6 +3,7 @@ package io.escrowmq.simulation.driver;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.simulation.model.BrokerModel;
 import io.escrowmq.simulation.model.CleanupRules;
+import io.escrowmq.simulation.model.GroupModel;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.StoredMessage;
 import io.escrowmq.simulation.nodes.Engine;
@@ -131,6 +132,14 @@ public final class SimulatedBroker {
       record("unreachable", e.code());
       return Optional.empty();
     }
+  }
+
+  /** Cuts the node's power during or after an activity, and tells the model. */
+  public void cutPower(int afterWrites, boolean nextIsStored, Runnable activity) {
+    if (node().cutPower(afterWrites, nextIsStored, activity)) {
+      record("unsynced", "batches were lost");
+    }
+    model().groups().forEach(GroupModel::onPowerCut);
   }
 
   void record(String event, Object details) {

@@ -4,7 +4,6 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
-import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,7 +14,17 @@ public final class MemoryStoreProvider implements StorageProvider {
   static final String ID = "simulated-memory";
 
   /** Static, because copy and restore load their own instances of the provider. */
-  private static final Map<Path, Storage> STORES = new ConcurrentHashMap<>();
+  private static final Map<Path, MemoryStore> STORES = new ConcurrentHashMap<>();
+
+  /** Returns whether the directory has an in-memory store that lost batches. */
+  static boolean cutPower(Path directory) {
+    MemoryStore store = STORES.get(directory);
+    if (store == null || !store.hasUnsyncedBatches()) {
+      return false;
+    }
+    STORES.put(directory, store.afterPowerCut());
+    return true;
+  }
 
   static void deleteBelow(Path directory) {
     STORES.keySet().removeIf(it -> it.startsWith(directory));
@@ -28,11 +37,8 @@ public final class MemoryStoreProvider implements StorageProvider {
 
   @Override
   public Storage open(StorageSettings settings, StorageContext context) {
-    return new ForwardingStorage(
-        STORES.computeIfAbsent(
-            settings.directory(), _ -> InMemoryStorage.openInline(settings, context))) {
-      @Override
-      public void close() {}
-    };
+    return STORES.computeIfAbsent(
+        settings.directory(),
+        _ -> new MemoryStore(InMemoryStorage.openInline(settings, context), settings, context));
   }
 }

@@ -170,8 +170,11 @@ public final class SimulatedNode implements AutoCloseable {
     start();
   }
 
-  /** Cuts the power after a number of the activity's writes or at its end, and starts again. */
-  public void cutPower(int afterWrites, boolean nextIsStored, Runnable activity) {
+  /**
+   * Cuts the power after a number of the activity's writes or at its end, and starts again. Returns
+   * whether an in-memory store lost unsynced batches.
+   */
+  public boolean cutPower(int afterWrites, boolean nextIsStored, Runnable activity) {
     running.engine().cutPowerAfter(afterWrites, nextIsStored);
     try {
       activity.run();
@@ -182,6 +185,7 @@ public final class SimulatedNode implements AutoCloseable {
     }
     running.engine().cutPower();
     disk.cutPower();
+    boolean lostBatches = MemoryStoreProvider.cutPower(store.settings().directory());
     running.node().close();
     try {
       disk.restorePower();
@@ -189,6 +193,7 @@ public final class SimulatedNode implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     start();
+    return lostBatches;
   }
 
   /** Continues on a copy of the store, as after {@code ./mq storage copy}. */

@@ -7,7 +7,6 @@ import io.escrowmq.simulation.driver.ApplicationClient;
 import io.escrowmq.simulation.driver.Configuration;
 import io.escrowmq.simulation.driver.SimulatedBroker;
 import io.escrowmq.simulation.model.Draft;
-import io.escrowmq.simulation.model.GroupModel;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.SentMessage;
 import io.escrowmq.simulation.model.TopicModel;
@@ -134,16 +133,13 @@ final class StorageSteps {
   record PowerCut(Duration afterWait, int afterWrites, boolean nextIsStored) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
-      broker
-          .node()
-          .cutPower(
-              afterWrites,
-              nextIsStored,
-              () -> {
-                broker.deployment().advance(afterWait);
-                broker.node().runArchiveRound();
-              });
-      broker.model().groups().forEach(GroupModel::onPowerCut);
+      broker.cutPower(
+          afterWrites,
+          nextIsStored,
+          () -> {
+            broker.deployment().advance(afterWait);
+            broker.node().runArchiveRound();
+          });
       return true;
     }
   }
@@ -158,13 +154,10 @@ final class StorageSteps {
       ApplicationClient client = broker.client();
       client.awaitQuota();
       SentMessage message = client.create(draft);
-      broker
-          .node()
-          .cutPower(
-              0,
-              written,
-              () -> client.sending(message).repeatable().send(client.request(message), false));
-      broker.model().groups().forEach(GroupModel::onPowerCut);
+      broker.cutPower(
+          0,
+          written,
+          () -> client.sending(message).repeatable().send(client.request(message), false));
       client.await(client.sending(message).repeatable().send(client.request(message), true));
       broker.model().accept(message);
       return true;

@@ -81,6 +81,13 @@ public final class InMemoryStorage extends AssembledStorage {
     return new InMemoryStorage(sharedState, settings, context, Runnable::run, () -> {});
   }
 
+  /** Like {@link #openInline}, with a copy of this store's contents. This store stays open. */
+  public InMemoryStorage copyInline(StorageSettings settings, StorageContext context) {
+    MemoryContents copy = shared.storeLock().withLock(shared.contents()::copy);
+    return new InMemoryStorage(
+        SharedState.of(copy, settings, context.time()), settings, context, Runnable::run, () -> {});
+  }
+
   /** Closes this store and opens another one with the same contents, to simulate a restart. */
   public InMemoryStorage reopen(StorageSettings settings, StorageContext context) {
     close();

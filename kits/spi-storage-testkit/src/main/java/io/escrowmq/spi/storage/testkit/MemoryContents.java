@@ -83,9 +83,7 @@ final class MemoryContents {
     return removed;
   }
 
-  /**
-   * Returns a copy of all readable state except the index. Messages are immutable and are shared.
-   */
+  /** Returns an independent copy. Messages are immutable and are shared. */
   MemoryContents copy() {
     MemoryContents copy = new MemoryContents();
     queues.forEach((id, queue) -> {
@@ -100,6 +98,10 @@ final class MemoryContents {
     copy.wakeUps.addAll(wakeUps);
     copy.decided.putAll(decided);
     tables.forEach((name, rows) -> copy.tables.put(name, new TreeMap<>(rows)));
+    index.forEach((key, positions) -> copy.index.put(key, new TreeSet<>(positions)));
+    copy.lastPosition = lastPosition;
+    copy.lastVersion = lastVersion;
+    copy.visibleBytes = visibleBytes;
     copy.lastStoreTimeMs = lastStoreTimeMs;
     return copy;
   }
