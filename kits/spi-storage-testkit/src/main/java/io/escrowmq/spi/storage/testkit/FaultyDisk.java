@@ -111,7 +111,15 @@ public final class FaultyDisk implements Disk {
    * that were opened earlier remain unusable; files can be opened again.
    */
   public synchronized void restorePower() throws IOException {
-    double survival = random.nextInt(5) / 4.0;
+    restorePower(random.nextInt(5) / 4.0);
+  }
+
+  /** Like {@link #restorePower()}, but no unforced sector, file or rename survives. */
+  public synchronized void restorePowerWithoutUnsyncedData() throws IOException {
+    restorePower(0);
+  }
+
+  private void restorePower(double survival) throws IOException {
     for (Map.Entry<Path, UnsyncedSectors> file : unsynced.entrySet()) {
       if (Files.exists(file.getKey())) {
         file.getValue().applyPowerLoss(file.getKey(), random, survival);

@@ -73,9 +73,9 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   /**
-   * Runs the child. The arguments are the provider, the directory, the durability, the durability
-   * of reschedule-only batches, the seed, the round and the file of inherited ids. Standard input
-   * carries the system properties, followed by the engine options.
+   * Runs the child. The arguments are the provider, the directory, the durability, the seed, the
+   * round and the file of inherited ids. Standard input carries the system properties, followed by
+   * the engine options.
    */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
@@ -85,11 +85,10 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     exitWithParent();
     Path directory = Path.of(arguments[1]);
     Durability durability = Durability.valueOf(arguments[2]);
-    Durability weakest = Durability.valueOf(arguments[3]);
-    long seed = Long.parseLong(arguments[4]);
-    int round = Integer.parseInt(arguments[5]);
+    long seed = Long.parseLong(arguments[3]);
+    int round = Integer.parseInt(arguments[4]);
     List<HoldId> inherited =
-        Files.readAllLines(Path.of(arguments[6])).stream().map(HoldId::parse).toList();
+        Files.readAllLines(Path.of(arguments[5])).stream().map(HoldId::parse).toList();
     out.println(CrashReport.OPENING);
     Optional<Path> pause = Optional.ofNullable(System.getenv(PAUSE)).map(Path::of);
     CrashChild child =
@@ -98,7 +97,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     for (int i = 0; i < CrashRun.THREADS; i++) {
       int thread = i;
       CrashPlan plan =
-          new CrashPlan(seed, round, thread, share(inherited, thread, CrashRun.THREADS), weakest)
+          new CrashPlan(seed, round, thread, share(inherited, thread, CrashRun.THREADS))
               .withEnvironment(System.getenv());
       start("writer-" + thread, () -> child.write(new WriterState(thread), plan));
     }

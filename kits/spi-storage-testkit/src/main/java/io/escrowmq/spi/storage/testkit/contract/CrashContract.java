@@ -63,15 +63,7 @@ public abstract class CrashContract extends StorageContract {
     for (int round = 0; round < (engine().persistent() ? rounds : 1); round++) {
       CrashRun.ChildParameters childParameters =
           new CrashRun.ChildParameters(
-              engine(),
-              crashed,
-              notes,
-              durability,
-              Durability.WRITTEN,
-              Map.of(),
-              seed,
-              round,
-              ledger.heldIds());
+              engine(), crashed, notes, durability, Map.of(), seed, round, ledger.heldIds());
       CrashReport report = runAndKill(childParameters, random);
       acknowledged += report.acknowledgedBatches();
       try (StorageFixture reopened = fixture(engine(), crashed, durability)) {

@@ -3,6 +3,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -40,16 +41,31 @@ final class CrashLedger {
   private final Map<HoldId, Bytes> held = new HashMap<>();
   private final Map<HoldId, HoldStatus.State> decided = new HashMap<>();
   private final Set<Bytes> rows = new HashSet<>();
-  private final boolean lossAllowed;
+  private final AllowedLoss allowedLoss;
+  private final Set<String> unsyncedMarkers = new HashSet<>();
   private int lost;
 
   /** Creates a ledger that allows no loss. */
   CrashLedger() {
-    this(false);
+    this(AllowedLoss.NONE);
   }
 
-  CrashLedger(boolean lossAllowed) {
-    this.lossAllowed = lossAllowed;
+  CrashLedger(AllowedLoss allowedLoss) {
+    this.allowedLoss = allowedLoss;
+  }
+
+  /** The acknowledged batches that a crash may lose. */
+  enum AllowedLoss {
+    NONE,
+    /** Those that ask for {@link Durability#WRITTEN} in a durable store. */
+    WRITTEN_BATCHES,
+    ALL;
+
+    boolean covers(WriteBatch batch) {
+      return this == ALL
+          || (this == WRITTEN_BATCHES
+              && batch.durability().equals(Optional.of(Durability.WRITTEN)));
+    }
   }
 
   record MessageLocation(QueueId queue, long offset, long position) {}
@@ -77,7 +93,8 @@ final class CrashLedger {
       CrashPlan plan = plans.apply(thread);
       int firstLost = Integer.MAX_VALUE;
       for (int index = 0; index < report.attempts(thread); index++) {
-        List<Mutation> batch = plan.next().mutations();
+        WriteBatch batch = plan.next();
+        recordUnsynced(batch);
         Optional<List<Outcome>> receipt = report.receipt(thread, index);
         String what = "batch " + index + " of thread " + thread;
         BatchResult batchResult = classify(what, storage, found, batch, receipt);
@@ -94,7 +111,7 @@ final class CrashLedger {
     }
     checkVisible(found);
     for (CrashReport.ObservedMessage observedMessage : report.observedMessages()) {
-      if (lossAllowed && !found.containsKey(observedMessage.marker())) {
+      if (mayBeLost(observedMessage.marker()) && !found.containsKey(observedMessage.marker())) {
         continue;
       }
       MessageLocation messageLocation = locationOf(found, observedMessage.marker());
@@ -105,6 +122,18 @@ final class CrashLedger {
     for (Bytes row : rows) {
       assertThat(storage.tables().get(CrashPlan.TABLE, row)).as("row %s", row.asUtf8()).isPresent();
     }
+  }
+
+  private void recordUnsynced(WriteBatch batch) {
+    for (Mutation mutation : batch.mutations()) {
+      if (allowedLoss.covers(batch) && mutation instanceof Mutation.Append append) {
+        unsyncedMarkers.add(CrashPlan.markerOf(append.message()));
+      }
+    }
+  }
+
+  private boolean mayBeLost(String marker) {
+    return allowedLoss == AllowedLoss.ALL || unsyncedMarkers.contains(marker);
   }
 
   private void checkVisible(Map<String, MessageLocation> found) {
@@ -148,8 +177,9 @@ final class CrashLedger {
       String what,
       Storage storage,
       Map<String, MessageLocation> found,
-      List<Mutation> batch,
+      WriteBatch written,
       Optional<List<Outcome>> receipt) {
+    List<Mutation> batch = written.mutations();
     Set<Boolean> evidence = new HashSet<>();
     for (Mutation mutation : batch) {
       evidenceOf(mutation, storage, found).ifPresent(evidence::add);
@@ -157,7 +187,7 @@ final class CrashLedger {
     assertThat(evidence)
         .as("%s must be applied completely or not at all: %s", what, batch)
         .hasSizeLessThan(2);
-    if (receipt.isPresent() && !lossAllowed) {
+    if (receipt.isPresent() && !allowedLoss.covers(written)) {
       assertThat(evidence).as("%s was acknowledged: %s", what, batch).doesNotContain(false);
     }
     if (evidence.contains(false)) {
@@ -232,7 +262,7 @@ final class CrashLedger {
       if (state == HoldStatus.State.RELEASED) {
         learnVisible("h" + id, outcome, found);
       }
-    } else if (outcome != null && !lossAllowed) {
+    } else if (outcome != null && allowedLoss != AllowedLoss.ALL) {
       assertThat(outcome)
           .as("outcome of a late decision about %s", id)
           .isEqualTo(expectedLateOutcome(id));
@@ -255,7 +285,7 @@ final class CrashLedger {
   private void learnReschedule(
       Mutation.Reschedule change, @Nullable Outcome outcome, Storage storage) {
     boolean happened =
-        (outcome != null && !lossAllowed)
+        (outcome != null && allowedLoss == AllowedLoss.NONE)
             || storage
                 .escrow()
                 .get(change.id())

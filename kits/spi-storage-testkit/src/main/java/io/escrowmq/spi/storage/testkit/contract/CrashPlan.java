@@ -48,7 +48,6 @@ final class CrashPlan {
   private static final int BATCHES_PER_LARGE_MESSAGE = 20;
 
   private final Random random;
-  private final Durability weakest;
   private final String name;
   private final long idBase;
   private final Deque<AgedHoldId> undecided = new ArrayDeque<>();
@@ -61,10 +60,8 @@ final class CrashPlan {
    * Creates a plan that starts at its first batch.
    *
    * @param inherited the ids held by earlier rounds that this thread may decide
-   * @param weakest the durability of batches that only reschedule
    */
-  CrashPlan(long seed, int round, int thread, List<HoldId> inherited, Durability weakest) {
-    this.weakest = weakest;
+  CrashPlan(long seed, int round, int thread, List<HoldId> inherited) {
     this.random = new Random(seed * 1_000_003 + round * 31L + thread);
     this.name = round + "." + thread;
     this.idBase = ((long) round << 40) + ((long) thread << 32);
@@ -90,7 +87,7 @@ final class CrashPlan {
       case 3, 4 -> durable(holds());
       case 5, 6 -> durable(decisions());
       case 7 -> durable(everything());
-      case 8 -> new WriteBatch(reschedule(), Optional.of(weakest));
+      case 8 -> new WriteBatch(reschedule(), Optional.of(Durability.WRITTEN));
       default -> durable(lateDecisions());
     };
   }

@@ -32,7 +32,6 @@ record CrashRun(Process process, Path output, Path errors) {
    * The parameters of a child.
    *
    * @param durability the durability that its receipts confirm
-   * @param weakest the durability of batches that only reschedule
    * @param environment environment variables for the child, for example {@code LD_PRELOAD}
    */
   record ChildParameters(
@@ -40,7 +39,6 @@ record CrashRun(Process process, Path output, Path errors) {
       Path directory,
       Path scratch,
       Durability durability,
-      Durability weakest,
       Map<String, String> environment,
       long seed,
       int round,
@@ -49,7 +47,7 @@ record CrashRun(Process process, Path output, Path errors) {
     /** Returns the batches that the given thread writes. */
     CrashPlan plan(int thread) {
       List<HoldId> own = CrashChild.share(inherited, thread, THREADS);
-      return new CrashPlan(seed, round, thread, own, weakest).withEnvironment(environment);
+      return new CrashPlan(seed, round, thread, own).withEnvironment(environment);
     }
   }
 
@@ -66,7 +64,6 @@ record CrashRun(Process process, Path output, Path errors) {
     command.add(childParameters.engine().provider().id());
     command.add(childParameters.directory().toString());
     command.add(childParameters.durability().name());
-    command.add(childParameters.weakest().name());
     command.add(Long.toString(childParameters.seed()));
     command.add(Integer.toString(childParameters.round()));
     command.add(ids.toString());

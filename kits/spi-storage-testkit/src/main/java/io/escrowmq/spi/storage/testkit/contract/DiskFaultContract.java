@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Call;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Repeat;
@@ -50,7 +50,7 @@ public abstract class DiskFaultContract extends StorageContract {
     assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
     long seed = Seeds.seed("DiskFaultContract");
     Random random = new Random(seed);
-    CrashLedger ledger = new CrashLedger();
+    CrashLedger ledger = new CrashLedger(CrashLedger.AllowedLoss.WRITTEN_BATCHES);
     Path directory = scratch("power");
     FaultyDisk disk = new FaultyDisk(seed);
     for (int round = 0; round < ROUNDS; round++) {
@@ -86,6 +86,42 @@ public abstract class DiskFaultContract extends StorageContract {
       aFailureIsNotAcknowledged(Call.WRITE, nth, Repeat.ONCE);
     }
     aFailureIsNotAcknowledged(Call.WRITE, 2, Repeat.FOREVER);
+  }
+
+  /** After a failed sync, a restart finds data in the page cache that the device does not have. */
+  @Test
+  void aPowerCutAfterADiskErrorAndARestartLosesNothing() throws IOException {
+    assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
+    for (int laterBatches : new int[] {0, 3}) {
+      FaultyDisk disk = new FaultyDisk(laterBatches);
+      try (StorageFixture store =
+          new StorageFixture(engine(), scratch("later " + laterBatches)).disk(disk)) {
+        await(store.open().write(NumberedBatches.batch(0)));
+        disk.fail(Call.FORCE, 1, Repeat.FOREVER);
+        // The padding keeps later batches from rewriting this batch's sectors.
+        WriteBatch padded =
+            WriteBatch.builder()
+                .addAll(NumberedBatches.batch(1).mutations())
+                .add(appendOf(ORDERS, "x".repeat(20_000)))
+                .build();
+        boolean acknowledged =
+            await(store.storage().write(padded).handle((_, failure) -> failure == null));
+        store.close();
+        disk.heal();
+
+        int recovered = NumberedBatches.inspect(store.open(), 2).whole().size();
+        assertThat(recovered).isGreaterThanOrEqualTo(acknowledged ? 2 : 1);
+        int count = recovered + laterBatches;
+        for (int number = recovered; number < count; number++) {
+          await(store.storage().write(NumberedBatches.batch(number)));
+        }
+        disk.cutPower();
+        store.close();
+        disk.restorePowerWithoutUnsyncedData();
+
+        assertThat(NumberedBatches.inspect(store.open(), count).whole()).hasSize(count);
+      }
+    }
   }
 
   @Test
@@ -233,8 +269,7 @@ public abstract class DiskFaultContract extends StorageContract {
   }
 
   private static CrashPlan plan(long seed, int round, int thread, List<HoldId> inherited) {
-    return new CrashPlan(
-        seed, round, thread, CrashChild.share(inherited, thread, THREADS), Durability.DURABLE);
+    return new CrashPlan(seed, round, thread, CrashChild.share(inherited, thread, THREADS));
   }
 
   private boolean accepts() {

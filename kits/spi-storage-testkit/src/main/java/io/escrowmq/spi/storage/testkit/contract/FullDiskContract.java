@@ -109,7 +109,6 @@ public abstract class FullDiskContract {
             storeSetup.store(),
             notes,
             Durability.DURABLE,
-            Durability.WRITTEN,
             Map.of(CrashChild.PAUSE, pause.toString()),
             storeSetup.seed(),
             round,

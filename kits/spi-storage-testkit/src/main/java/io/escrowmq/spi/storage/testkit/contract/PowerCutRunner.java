@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Performs the power cuts of {@link PowerCutContract} for one engine at one durability. */
+/**
+ * Performs the power cuts of {@link PowerCutContract} for one engine at one durability. As in a
+ * broker, some batches ask only for {@link Durability#WRITTEN}.
+ */
 final class PowerCutRunner implements AutoCloseable {
 
   private static final int CUTS_PER_DISK = 10;
@@ -61,22 +64,26 @@ final class PowerCutRunner implements AutoCloseable {
   }
 
   /**
-   * Verifies that every acknowledged batch is present after each cut. Each store goes through
-   * several cuts.
+   * Verifies that every batch that was acknowledged at the store's durability is present after each
+   * cut. Each store goes through several cuts.
    */
   void surviveAll(int times) throws IOException {
+    CrashLedger.AllowedLoss allowedLoss =
+        durability == Durability.WRITTEN
+            ? CrashLedger.AllowedLoss.NONE
+            : CrashLedger.AllowedLoss.WRITTEN_BATCHES;
     int cutsPerDisk =
         environment.containsKey(CrashPlan.LARGE_BYTES)
             ? CUTS_PER_DISK_WITH_LARGE_MESSAGES
             : CUTS_PER_DISK;
     StoreSetup storeSetup = freshDisk();
-    CrashLedger ledger = new CrashLedger();
+    CrashLedger ledger = new CrashLedger(allowedLoss);
     int visible = 0;
     for (int round = 0; round < times; round++) {
       if (round > 0 && round % cutsPerDisk == 0) {
         visible += ledger.visibleMessages();
         storeSetup = freshDisk();
-        ledger = new CrashLedger();
+        ledger = new CrashLedger(allowedLoss);
       }
       storeSetup = runAndCheck(storeSetup, round, ledger);
     }
@@ -92,7 +99,7 @@ final class PowerCutRunner implements AutoCloseable {
     int lossless = 0;
     int visible = 0;
     for (int round = 0; round < times; round++) {
-      CrashLedger ledger = new CrashLedger(true);
+      CrashLedger ledger = new CrashLedger(CrashLedger.AllowedLoss.ALL);
       var _ = runAndCheck(freshDisk(), 2 * round, ledger);
       lost += ledger.lostBatches();
       lossless += ledger.lostBatches() == 0 ? 1 : 0;
@@ -108,7 +115,7 @@ final class PowerCutRunner implements AutoCloseable {
    */
   boolean isLossShown(int times) throws IOException {
     for (int round = 0; round < times; round++) {
-      CrashLedger ledger = new CrashLedger(true);
+      CrashLedger ledger = new CrashLedger(CrashLedger.AllowedLoss.ALL);
       try {
         var _ = runAndCheck(freshDisk(), 2 * round, ledger);
       } catch (BrokenAfterCutError broken) {
@@ -132,7 +139,6 @@ final class PowerCutRunner implements AutoCloseable {
             storeSetup.engine(),
             storeSetup.store(),
             notes,
-            durability,
             durability,
             environment,
             run.seed(),
