@@ -37,11 +37,13 @@ import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
 import io.escrowmq.storage.jdbc.intake.IntakeRows;
 import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
+import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
 import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
 import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
+import io.escrowmq.storage.jdbc.writing.RowQueries;
 import io.escrowmq.storage.jdbc.writing.StoreOwnershipGuard;
 import io.escrowmq.storage.jdbc.writing.WriterSession;
 import java.sql.SQLException;
@@ -102,13 +104,13 @@ final class JdbcEngine implements AutoCloseable {
         new RetentionClock(
             time,
             session.counters().storeMs,
-            new JdbcTables(readerPool, "mq_row"),
+            tables(readerPool, cache),
             batch -> write(batch, settings.durability()));
     JdbcRetentionTask retentionTask =
         new JdbcRetentionTask(
             readerPool,
             jobs,
-            new JdbcTables(readerPool, "mq_row"),
+            tables(readerPool, cache),
             new RetentionDeleter(cache, settings.decisionRetention()),
             healthTracker,
             clock);
@@ -145,6 +147,7 @@ final class JdbcEngine implements AutoCloseable {
             new TailCache(options.tailCacheBytes()),
             new DueTimeLowerBounds(),
             new HoldCountCache(),
+            new DeletedRowVersions(),
             new BucketRegistry(new BucketLimits(options.bucketBytes(), settings.retention())),
             new StoredDecisions());
     try {
@@ -177,6 +180,12 @@ final class JdbcEngine implements AutoCloseable {
     }
   }
 
+  private static JdbcTables tables(ReaderPool readers, OwnerCache cache) {
+    return new JdbcTables(
+        readers,
+        new RowQueries(readers.connectionFactory().dialect(), "mq_row", cache.deletedRows()));
+  }
+
   StoreHealthTracker healthTracker() {
     return healthTracker;
   }
@@ -185,7 +194,7 @@ final class JdbcEngine implements AutoCloseable {
     return new AssembledStorage.Parts(
         new JdbcLog(readerPool, cache, receiptDispatcher, healthTracker::health),
         new JdbcEscrow(readerPool, cache),
-        new JdbcTables(readerPool, "mq_row"),
+        tables(readerPool, cache),
         new JdbcIndex(readerPool, cache.queueHeadCache()),
         maintenance,
         new JdbcSnapshots(

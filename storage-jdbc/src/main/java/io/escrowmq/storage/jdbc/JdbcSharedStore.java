@@ -22,6 +22,8 @@ import io.escrowmq.storage.jdbc.database.SchemaNames;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
+import io.escrowmq.storage.jdbc.writing.RowQueries;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -338,8 +340,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public Tables tables(int shard) {
+    String table = connectionFactory.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row";
     return new JdbcTables(
-        shared, connectionFactory.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row");
+        shared, new RowQueries(connectionFactory.dialect(), table, new DeletedRowVersions()));
   }
 
   @Override

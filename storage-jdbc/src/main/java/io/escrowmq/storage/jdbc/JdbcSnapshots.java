@@ -14,9 +14,11 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SnapshotReads;
+import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
 import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.QueueHeadLoader;
+import io.escrowmq.storage.jdbc.writing.RowQueries;
 import java.util.function.Function;
 
 /**
@@ -41,6 +43,7 @@ record JdbcSnapshots(
               new TailCache(0),
               new DueTimeLowerBounds(),
               new HoldCountCache(),
+              new DeletedRowVersions(),
               new BucketRegistry(bucketRegistry.limits()),
               decisions.snapshot());
       boolean _ =
@@ -53,7 +56,9 @@ record JdbcSnapshots(
           new SnapshotView(
               new JdbcLog(reads, cache, receiptDispatcher, () -> StorageHealth.UP),
               escrow,
-              new JdbcTables(reads, "mq_row")));
+              new JdbcTables(
+                  reads,
+                  new RowQueries(connectionFactory.dialect(), "mq_row", cache.deletedRows()))));
     }
   }
 }

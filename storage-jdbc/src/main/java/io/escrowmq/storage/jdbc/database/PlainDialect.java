@@ -42,9 +42,7 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
           BulkStatement.DELETE_HOLD,
           "delete from mq_hold where hold_id in (select a0 from %s)",
           BulkStatement.DELETE_DECISION,
-          "delete from mq_decision where hold_id in (select a0 from %s)",
-          BulkStatement.DELETE_ROW,
-          "delete from mq_row where (table_name, row_key) in (select a0, a1 from %s)");
+          "delete from mq_decision where hold_id in (select a0 from %s)");
 
   @Override
   public String vendor() {

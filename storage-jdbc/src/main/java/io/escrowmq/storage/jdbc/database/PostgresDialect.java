@@ -109,6 +109,11 @@ record PostgresDialect() implements SqlDialect {
   }
 
   @Override
+  public boolean seeksNewestRowVersion() {
+    return true;
+  }
+
+  @Override
   public boolean partitions() {
     return true;
   }

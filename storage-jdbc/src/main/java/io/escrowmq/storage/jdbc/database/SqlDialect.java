@@ -142,6 +142,13 @@ public sealed interface SqlDialect
     return new IntakeDialect.Plain();
   }
 
+  /**
+   * Whether {@code mq_row} needs the {@link io.escrowmq.storage.jdbc.rows.PostgresRowStatements}.
+   */
+  default boolean seeksNewestRowVersion() {
+    return false;
+  }
+
   /** Whether messages are stored in partitions, which the server may create and drop. */
   default boolean partitions() {
     return false;

@@ -114,8 +114,7 @@ public record BulkStatement(
   public static final BulkStatement DELETE_ROW =
       new BulkStatement(
           "delete from mq_row where table_name = ? and row_key = ?",
-          "delete from mq_row where ctid = any(array(select l.place from %s cross join lateral"
-              + " (select ctid as place from mq_row where table_name = a0 and row_key = a1 offset 0) l))",
+          "delete from mq_row where (table_name, row_key) in (select a0, a1 from %s)",
           Optional.empty(),
           List.of(ColumnType.TEXT, ColumnType.BYTES));
 

@@ -18,6 +18,7 @@ import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the changes of one group commit to the database, with one set-based statement per table.
  */
-record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry) {
+record GroupFlusher(
+    Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry, RowWriter rowWriter) {
   /**
    * Adds all changes to the pipeline, except the commit's row in {@code mq_group}. The caller must
    * flush the pipeline.
@@ -61,9 +63,7 @@ record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bu
     }
     pipeline.add(BulkStatement.DELETE_HOLD, notInserted, 0);
     pipeline.add(BulkStatement.DELETE_DECISION, ids, 0);
-    List<@Nullable Object[]> rows = new ArrayList<>();
-    overlay.assumedAbsent.forEach(row -> rows.add(values(row.table(), row.key().toArray())));
-    pipeline.add(BulkStatement.DELETE_ROW, rows, 0);
+    rowWriter.delete(overlay.assumedAbsent, 0);
   }
 
   /**
@@ -193,23 +193,17 @@ record GroupFlusher(Handle handle, StatementPipeline pipeline, BucketRegistry bu
   }
 
   private void writeRows(GroupOverlay overlay) throws SQLException {
-    List<@Nullable Object[]> put = new ArrayList<>();
-    List<@Nullable Object[]> deleted = new ArrayList<>();
-    for (Map.Entry<RowKey, RowState> entry : overlay.rows.entrySet()) {
-      RowState row = entry.getValue();
-      if (!row.changed) {
-        continue;
+    Map<RowKey, RowState> put = new LinkedHashMap<>();
+    List<RowKey> deleted = new ArrayList<>();
+    overlay.rows.forEach((key, row) -> {
+      if (row.changed && row.value == null) {
+        deleted.add(key);
+      } else if (row.changed) {
+        put.put(key, row);
       }
-      String table = entry.getKey().table();
-      byte[] key = entry.getKey().key().toArray();
-      if (row.value == null) {
-        deleted.add(values(table, key));
-      } else {
-        put.add(values(table, key, row.value.toArray(), row.version));
-      }
-    }
-    pipeline.add(BulkStatement.DELETE_ROW, deleted, StatementPipeline.ANY_COUNT);
-    pipeline.add(BulkStatement.PUT_ROW, put, StatementPipeline.ANY_COUNT);
+    });
+    rowWriter.delete(deleted, StatementPipeline.ANY_COUNT);
+    rowWriter.put(put);
   }
 
   /**

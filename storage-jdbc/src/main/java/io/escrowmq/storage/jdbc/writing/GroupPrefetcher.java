@@ -30,17 +30,21 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.mapper.RowMapper;
 
 /** Reads the data that the batches of a group need: holds, decisions, required rows and leases. */
-record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHeadCache) {
+record GroupPrefetcher(
+    Handle handle,
+    SqlDialect dialect,
+    QueueHeadCache queueHeadCache,
+    DeletedRowVersions deletedRows) {
 
   private static final String HOLDS =
       "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, size_bytes, properties"
           + " from mq_hold where <oneOf>";
   private static final String DECISIONS =
       "select hold_id, state, queue_offset, position, decided_ms from mq_decision where <oneOf>";
-  private static final String ROWS =
-      "select row_key, version, case when table_name = '"
+  private static final String ROW_COLUMNS =
+      "row_key, version, case when table_name = '"
           + TableOwnership.TABLE
-          + "' then row_value end as lease from mq_row where table_name = ? and <oneOf>";
+          + "' then row_value end as lease";
 
   /** Reads the part of the overlay's read set that the overlay does not have yet. */
   void fill(GroupOverlay overlay) {
@@ -97,9 +101,8 @@ record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHe
     for (Bytes key : keys) {
       overlay.rows.put(new RowKey(table, key), new RowState(Mutation.Require.ABSENT, null));
     }
-    byte[][] values = keys.stream().map(Bytes::toArray).toArray(byte[][]::new);
-    dialect
-        .bindOneOf(handle.select(ROWS, table), 1, "row_key", ColumnType.BYTES, values)
+    new RowQueries(dialect, "mq_row", deletedRows)
+        .byKeys(handle, ROW_COLUMNS, table, keys)
         .reduceResultSet(
             overlay.rows,
             (rows, row, _) -> {

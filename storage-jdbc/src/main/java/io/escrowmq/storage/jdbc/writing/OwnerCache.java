@@ -15,5 +15,6 @@ public record OwnerCache(
     TailCache tail,
     DueTimeLowerBounds dueTimeLowerBounds,
     HoldCountCache holdCounts,
+    DeletedRowVersions deletedRows,
     BucketRegistry bucketRegistry,
     StoredDecisions decisions) {}

@@ -1,17 +1,17 @@
 package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.database.store.history.RewindDetector;
+import io.escrowmq.database.store.writing.GroupOverlay.RowKey;
+import io.escrowmq.database.store.writing.GroupOverlay.RowState;
 import io.escrowmq.database.store.writing.StoreCounters;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
-import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jdbi.v3.core.Handle;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes table rows that describe a rewind (the loss of acknowledged commits by the database). The
@@ -31,14 +31,13 @@ record RewindRecorder(Handle handle, SqlDialect dialect, BucketRegistry bucketRe
     if (!dialect.partitions() || bucketRegistry.of(detection.position() + 1).isPresent()) {
       counters.lastPosition = detection.position();
     }
-    List<@Nullable Object[]> rows = new ArrayList<>();
+    Map<RowKey, RowState> rows = new LinkedHashMap<>();
     for (Mutation.Put put : RewindRows.encode(detection.rewind())) {
       counters.lastVersion++;
-      rows.add(
-          new @Nullable Object[] {
-            put.table(), put.key().toArray(), put.value().toArray(), counters.lastVersion
-          });
+      rows.put(new RowKey(put.table(), put.key()), new RowState(counters.lastVersion, put.value()));
     }
-    int _ = dialect.execute(handle, BulkStatement.PUT_ROW, rows);
+    StatementPipeline pipeline = new StatementPipeline(handle, dialect);
+    new RowWriter(pipeline, dialect, new DeletedRowVersions()).put(rows);
+    pipeline.flush();
   }
 }

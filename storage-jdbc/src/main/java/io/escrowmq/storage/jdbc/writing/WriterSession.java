@@ -47,6 +47,7 @@ public final class WriterSession {
   private final PrimaryConnector primary;
   private final QueueHeadCache queueHeadCache;
   private final BucketRegistry bucketRegistry;
+  private final DeletedRowVersions deletedRows;
   private final RewindDetector rewindDetector;
   private final GroupLog groups;
   private final InitialState initial;
@@ -56,8 +57,7 @@ public final class WriterSession {
   private WriterSession(
       Handle handle,
       StoreOwnershipGuard ownership,
-      QueueHeadCache queueHeadCache,
-      BucketRegistry bucketRegistry,
+      OwnerCache cache,
       InitialState initial,
       StoreCounters counters) {
     this.handle = handle;
@@ -65,8 +65,9 @@ public final class WriterSession {
     this.connectionFactory = ownership.connectionFactory();
     this.primary = ownership.connectionFactory().primary();
     this.rewindDetector = ownership.rewindDetector();
-    this.queueHeadCache = queueHeadCache;
-    this.bucketRegistry = bucketRegistry;
+    this.queueHeadCache = cache.queueHeadCache();
+    this.bucketRegistry = cache.bucketRegistry();
+    this.deletedRows = cache.deletedRows();
     this.groups = new GroupLog(handle, dialect);
     this.initial = initial;
     this.counters = counters;
@@ -87,13 +88,12 @@ public final class WriterSession {
    */
   public static WriterSession open(StoreOwnershipGuard ownership, OwnerCache cache)
       throws SQLException {
-    return SerializationRetrier.withRetries(
-        () -> open(ownership, cache.queueHeadCache(), cache.bucketRegistry()));
+    return SerializationRetrier.withRetries(() -> connect(ownership, cache));
   }
 
-  private static WriterSession open(
-      StoreOwnershipGuard ownership, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
+  private static WriterSession connect(StoreOwnershipGuard ownership, OwnerCache cache)
       throws SQLException {
+    BucketRegistry bucketRegistry = cache.bucketRegistry();
     Handle handle = ownership.connectionFactory().open(ConnectionFactory.WRITER);
     try {
       SqlDialect dialect = ownership.connectionFactory().dialect();
@@ -136,10 +136,9 @@ public final class WriterSession {
       }
       ownership.afterFirstCommit();
       InitialState initialState =
-          new InitialState(newest, publish(ends, queueHeadCache), rotation, durability);
+          new InitialState(newest, publish(ends, cache.queueHeadCache()), rotation, durability);
       ownership.rewindDetector().sessionStarted(counters.mark());
-      return new WriterSession(
-          handle, ownership, queueHeadCache, bucketRegistry, initialState, counters);
+      return new WriterSession(handle, ownership, cache, initialState, counters);
     } catch (SQLException | RuntimeException e) {
       handle.close();
       throw e;
@@ -235,7 +234,7 @@ public final class WriterSession {
   private PreparedGroup evaluate(
       GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
-    new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay);
+    new GroupPrefetcher(handle, dialect, queueHeadCache, deletedRows).fill(overlay);
     PreparedGroup prepared = new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group);
     for (int i = 0; i < group.size(); i++) {
       Optional<IntakeRowsToDelete> intake = group.get(i).batch().intakeRows();
@@ -266,7 +265,9 @@ public final class WriterSession {
     if (relaxed.isPresent()) {
       pipeline.add(relaxed.get(), StatementPipeline.ANY_COUNT);
     }
-    GroupFlusher groupFlusher = new GroupFlusher(handle, pipeline, bucketRegistry);
+    GroupFlusher groupFlusher =
+        new GroupFlusher(
+            handle, pipeline, bucketRegistry, new RowWriter(pipeline, dialect, deletedRows));
     if (overlay.hasTrimmedQueue()) {
       // Deleting messages changes the counters, so they are written last.
       groupFlusher.write(overlay);
@@ -294,6 +295,9 @@ public final class WriterSession {
   public void commit(PreparedGroup preparedGroup) throws SQLException {
     commit();
     stateCache.update(preparedGroup.overlay());
+    if (dialect.seeksNewestRowVersion()) {
+      deletedRows.committed(preparedGroup.overlay());
+    }
     if (preparedGroup.changes()) {
       dialect.ensureDurability(handle, preparedGroup.durable());
       counters = preparedGroup.overlay().counters;
@@ -417,6 +421,7 @@ public final class WriterSession {
 
   /** Closes the connection, which releases the store. */
   public void close() {
+    deletedRows.clear();
     handle.close();
   }
 

@@ -11,6 +11,8 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
+import io.escrowmq.storage.jdbc.writing.RowQueries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,11 @@ class GaleraStorageIT extends WithoutLocksContract {
     Bytes key = Bytes.utf8("balance");
     try (Storage owner = open(0);
         ReaderPool elsewhere = new ReaderPool(new ConnectionFactory(JdbcOptions.of(options(1))))) {
-      JdbcTables rows = new JdbcTables(elsewhere, "mq_row");
+      JdbcTables rows =
+          new JdbcTables(
+              elsewhere,
+              new RowQueries(
+                  elsewhere.connectionFactory().dialect(), "mq_row", new DeletedRowVersions()));
       for (int i = 0; i < 200; i++) {
         Bytes value = Bytes.utf8("v" + i);
         write(owner, new Mutation.Put("kit", key, value));
