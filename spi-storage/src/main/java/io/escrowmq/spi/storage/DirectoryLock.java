@@ -40,7 +40,7 @@ public final class DirectoryLock implements AutoCloseable {
    * @throws StorageException.Unavailable if this or another process already holds the lock
    */
   public static DirectoryLock take(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    Disk.real().createDirectories(directory);
     String pid = Long.toString(ProcessHandle.current().pid());
     String propertyName = PROPERTY_PREFIX + identity(directory);
     if (System.getProperties().putIfAbsent(propertyName, pid) != null) {

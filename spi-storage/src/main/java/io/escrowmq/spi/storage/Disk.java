@@ -25,6 +25,19 @@ public interface Disk {
   /** Makes the directory's entries (created, renamed and deleted names) durable. */
   void forceDirectory(Path directory) throws IOException;
 
+  /**
+   * Creates a directory and its missing parents durably. A sync of a file or directory does not
+   * cover its entry in the parent (fsync(2)).
+   */
+  default void createDirectories(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectories(parent);
+      Files.createDirectories(directory);
+      forceDirectory(parent);
+    }
+  }
+
   /** Bytes that can still be written to the file system that holds the directory. */
   long usableBytes(Path directory) throws IOException;
 

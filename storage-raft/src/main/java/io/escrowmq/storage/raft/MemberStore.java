@@ -200,13 +200,14 @@ final class MemberStore implements AutoCloseable {
     Path incoming = incoming(settings);
     FolderTree.delete(incoming);
     writer.writeInto(incoming);
+    FolderTree.sync(incoming);
     Path directory = settings.store().directory();
     changeLock.lock();
     try {
       checkOpen();
       current.close();
       FolderTree.delete(directory);
-      Files.move(incoming, directory, StandardCopyOption.ATOMIC_MOVE);
+      FolderTree.rename(incoming, directory);
       current = ReplicaStore.open(settings.store(), context);
     } finally {
       changeLock.unlock();

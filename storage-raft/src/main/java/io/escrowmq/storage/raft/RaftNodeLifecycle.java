@@ -43,7 +43,8 @@ final class RaftNodeLifecycle {
 
   private RaftNodeLifecycle() {}
 
-  static void apply(MemberOptions options, GroupSettings settings, SyncLatencyTracker syncs) {
+  static void apply(
+      MemberOptions options, GroupSettings settings, Disk disk, SyncLatencyTracker syncs) {
     options.refuse(settings.list().format()::isRefused);
     options.setElectionTimeoutMs((int) settings.timing().election().toMillis());
     options.setLogUri(log(settings.directory()).toString());
@@ -52,18 +53,23 @@ final class RaftNodeLifecycle {
     options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
-    Disk logDisk =
-        switch (CommitLogStorageProvider.directIoMode(settings.store())) {
-          case OFF -> Disk.real();
-          case LARGE_REPLICA_WRITES -> DirectIoDisk.forLargeWrites();
-          case ALL_WRITES -> DirectIoDisk.forAllWrites();
-        };
-    options.setServiceFactory(new MemberServiceFactory(logDisk, syncs));
+    options.setServiceFactory(new MemberServiceFactory(logDisk(settings, disk), disk, syncs));
     RaftOptions raft = options.getRaftOptions();
     raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);
     raft.setSync(true);
     raft.setSyncMeta(true);
     raft.setOpenStatistics(false);
+  }
+
+  private static Disk logDisk(GroupSettings settings, Disk disk) {
+    if (!disk.equals(Disk.real())) {
+      return disk; // Direct I/O would bypass an injected disk.
+    }
+    return switch (CommitLogStorageProvider.directIoMode(settings.store())) {
+      case OFF -> disk;
+      case LARGE_REPLICA_WRITES -> DirectIoDisk.forLargeWrites();
+      case ALL_WRITES -> DirectIoDisk.forAllWrites();
+    };
   }
 
   /**

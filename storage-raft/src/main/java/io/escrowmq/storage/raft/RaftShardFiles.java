@@ -20,7 +20,6 @@ import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -132,11 +131,10 @@ final class RaftShardFiles implements ShardFiles {
     Path incoming = directory.resolve(STORE + ".incoming");
     try {
       FolderTree.delete(incoming);
-      Files.createDirectories(directory);
+      Disk.real().createDirectories(directory);
       var _ = files.write(incoming);
       FolderTree.sync(incoming);
-      Files.move(incoming, store, StandardCopyOption.ATOMIC_MOVE);
-      Disk.real().forceDirectory(directory);
+      FolderTree.rename(incoming, store);
       return true;
     } catch (IOException e) {
       throw unusable(incoming, e);

@@ -242,7 +242,7 @@ final class ShardGroup implements AutoCloseable {
     if (voters.isEmpty()) {
       return;
     }
-    var memberContext = new ShardMember.MemberContext(clock, this::wakeUp);
+    var memberContext = new ShardMember.MemberContext(clock, context.disk(), this::wakeUp);
     settings.list().recordWitnessFlag(transport.self().toString(), settings.isWitness());
     if (settings.isWitness()) {
       if (!isNew) {

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
@@ -79,7 +80,7 @@ final class ShardMember implements OpenMember {
             settings, node, catchUpFetcher, memberContext.clock(), memberContext.wakeUp());
     MemberOptions options = transport.nodeOptions();
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
-    RaftNodeLifecycle.apply(options, settings, syncs);
+    RaftNodeLifecycle.apply(options, settings, memberContext.disk(), syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     ShardMember member =
         new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
@@ -91,9 +92,10 @@ final class ShardMember implements OpenMember {
    * The environment of an open member.
    *
    * @param clock a real clock, because other members rely on how long this member waits
+   * @param disk the disk of the Raft log and the votes
    * @param wakeUp wakes the thread of the {@link ShardGroup}
    */
-  record MemberContext(TimeSource clock, Runnable wakeUp) {}
+  record MemberContext(TimeSource clock, Disk disk, Runnable wakeUp) {}
 
   ReplicaStore store() {
     return store.current();

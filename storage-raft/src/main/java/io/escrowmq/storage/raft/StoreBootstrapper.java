@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -115,7 +116,7 @@ record StoreBootstrapper(PeerDataClient others) {
       store.loaded(new ReplicaCheckpoint(last.storeId(), FIRST_ENTRY, store.end(), last.first()));
       state = store.checkpoint();
     }
-    writeSnapshot(state);
+    writeSnapshot(state, context.disk());
     log.info(
         "{} is bootstrapped from the data in {}, up to log position {}",
         settings.group(),
@@ -141,10 +142,10 @@ record StoreBootstrapper(PeerDataClient others) {
    * Writes a snapshot with this member as the only voter, so that the other members cannot elect a
    * leader or commit entries before they have the store.
    */
-  private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
+  private void writeSnapshot(ReplicaCheckpoint state, Disk disk) throws IOException {
     MemberOptions options = others.transport().nodeOptions();
     RaftNodeLifecycle.apply(
-        options, others.settings(), new SyncLatencyTracker(TimeSource.system()));
+        options, others.settings(), disk, new SyncLatencyTracker(TimeSource.system()));
     SnapshotStorage snapshots = options.getServiceFactory().createSnapshotStorage(options);
     if (!snapshots.init(null)) {
       throw new IOException("no snapshot can be written in " + others.settings().directory());

@@ -78,7 +78,6 @@ record StoreCopier(PeerDataClient others) {
         }
         out.force(false); // syncing the whole file at once would stall other syncs on the same disk
       }
-      out.force(true);
     }
   }
 

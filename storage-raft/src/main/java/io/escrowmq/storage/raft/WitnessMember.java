@@ -86,7 +86,7 @@ final class WitnessMember implements OpenMember {
     WitnessStateMachine machine = new WitnessStateMachine(settings.list(), memberContext.wakeUp());
     MemberOptions options = transport.nodeOptions();
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
-    RaftNodeLifecycle.apply(options, settings, syncs);
+    RaftNodeLifecycle.apply(options, settings, memberContext.disk(), syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return new WitnessMember(settings, node, machine, electionTuner, memberContext.clock());

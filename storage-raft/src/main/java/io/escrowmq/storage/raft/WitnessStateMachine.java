@@ -88,7 +88,7 @@ final class WitnessStateMachine extends MemberStateMachine {
     }
   }
 
-  private void apply(EntryId entry, ByteBuffer data) {
+  void apply(EntryId entry, ByteBuffer data) {
     MemberList.VersionedList members = MemberList.VersionedList.ofEntry(data);
     if (members != null) {
       list.offer(members);

@@ -41,7 +41,8 @@ final class RaftNodeLifecycleTest {
     public NodeOptions getOptions() {
       NodeOptions options = new NodeOptions();
       options.setServiceFactory(
-          new MemberServiceFactory(Disk.real(), new SyncLatencyTracker(TimeSource.system())));
+          new MemberServiceFactory(
+              Disk.real(), Disk.real(), new SyncLatencyTracker(TimeSource.system())));
       return options;
     }
   }

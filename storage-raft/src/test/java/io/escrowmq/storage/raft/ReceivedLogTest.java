@@ -27,7 +27,7 @@ final class ReceivedLogTest {
   @TempDir private Path folder;
 
   @Test
-  void aMemberListAfterTheLastChunkIsSkipped() {
+  void aMemberListAndAChunkOfAnotherEpochAreSkipped() {
     LogStorage log =
         new EntryLogStorage(
             RaftNodeLifecycle.log(folder), new SyncLatencyTracker(TimeSource.system()));
@@ -38,7 +38,9 @@ final class ReceivedLogTest {
     assertThat(log.init(options)).isTrue();
     ByteBuffer chunk = LogChunkCodec.encode(new LogChunk(7, 1, 8192, 8192, List.of()));
     ByteBuffer members = new MemberList.VersionedList(1, List.of(new Endpoint("a", 1))).entry();
-    assertThat(log.appendEntries(List.of(entry(1, chunk), entry(2, members)))).isEqualTo(2);
+    ByteBuffer stale = LogChunkCodec.encode(new LogChunk(7, 0, 64, 64, List.of()));
+    assertThat(log.appendEntries(List.of(entry(1, chunk), entry(2, members), entry(3, stale))))
+        .isEqualTo(3);
     log.shutdown();
 
     assertThat(new ReceivedLog(folder).goesBeyond(4096)).isTrue();

@@ -5,6 +5,7 @@ import io.escrowmq.rocksdb.files.CloseableStack;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
 import io.escrowmq.rocksdb.files.RetentionTask;
 import io.escrowmq.spi.storage.DirectoryLock;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
@@ -14,7 +15,6 @@ import io.escrowmq.spi.storage.engine.AppendListeners;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -120,7 +120,7 @@ final class RocksDbRuntime implements AutoCloseable {
   private static RocksDbDatabase openDatabase(
       Path directory, RocksDbOptions options, RocksDbDiskPressure pressure, CloseableStack opened)
       throws IOException {
-    Files.createDirectories(directory);
+    Disk.real().createDirectories(directory);
     StoreFormat.check(directory);
     pressure.sample();
     opened.add(DirectoryLock.take(directory));

@@ -62,7 +62,7 @@ public final class EntryLog implements AutoCloseable {
     EntryLog log = new EntryLog(disk, directory, fileBytes);
     boolean open = false;
     try {
-      Files.createDirectories(directory);
+      disk.createDirectories(directory);
       log.load();
       open = true;
       return log;

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.library;
 
+import io.escrowmq.spi.storage.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 
 /**
  * Writes a small file atomically: after a power failure it has either the old or the new content.
@@ -22,7 +24,8 @@ public final class AtomicFileWriter {
 
   public static void write(Path file, byte[] content) throws IOException {
     Path absolute = file.toAbsolutePath();
-    Path folder = Files.createDirectories(absolute.getParent());
+    Path folder = Objects.requireNonNull(absolute.getParent());
+    Disk.real().createDirectories(folder);
     Path next = absolute.resolveSibling(absolute.getFileName() + ".next");
     Files.write(next, content);
     sync(next, StandardOpenOption.WRITE);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -39,6 +40,12 @@ public final class FolderTree {
         syncFile(path);
       }
     }
+  }
+
+  /** Renames a folder within its parent, atomically and durably. */
+  public static void rename(Path folder, Path newName) throws IOException {
+    Disk.real().rename(folder, newName);
+    Disk.real().forceDirectory(Objects.requireNonNull(newName.toAbsolutePath().getParent()));
   }
 
   private static void syncFile(Path file) throws IOException {

@@ -11,7 +11,6 @@ import io.escrowmq.storage.raft.entries.EntryLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,7 @@ final class LegacyLogMigration {
       FolderTree.delete(directory);
       copy(former, directory, options);
       FolderTree.delete(done);
-      Files.move(former, done, StandardCopyOption.ATOMIC_MOVE);
+      FolderTree.rename(former, done);
     }
     FolderTree.delete(done);
   }

@@ -17,11 +17,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 
   private final Disk logDisk;
+  private final Disk voteDisk;
   private final SyncLatencyTracker syncs;
   private final Queue<Lifecycle<?>> files = new ConcurrentLinkedQueue<>();
 
-  public MemberServiceFactory(Disk logDisk, SyncLatencyTracker syncs) {
+  public MemberServiceFactory(Disk logDisk, Disk voteDisk, SyncLatencyTracker syncs) {
     this.logDisk = logDisk;
+    this.voteDisk = voteDisk;
     this.syncs = syncs;
   }
 
@@ -32,7 +34,7 @@ public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 
   @Override
   public RaftMetaStorage createRaftMetaStorage(String directory, RaftOptions options) {
-    return keep(new VoteFile(Path.of(directory), syncs));
+    return keep(new VoteFile(voteDisk, Path.of(directory), syncs));
   }
 
   private <T extends Lifecycle<?>> T keep(T part) {

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.library;
 
+import io.escrowmq.spi.storage.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,8 @@ record SecretFile(Path path) {
    * necessary.
    */
   static SecretFile in(Path folder) throws IOException {
-    SecretFile file = new SecretFile(Files.createDirectories(folder).toRealPath().resolve(NAME));
+    Disk.real().createDirectories(folder);
+    SecretFile file = new SecretFile(folder.toRealPath().resolve(NAME));
     if (!file.isUsable()) {
       file.create();
     }

@@ -39,6 +39,7 @@ final class VoteFile implements RaftMetaStorage {
   private static final int MEMBER = 24;
   private static final String LEGACY_FILE = "raft_meta";
 
+  private final Disk disk;
   private final Path directory;
   private final SyncLatencyTracker syncs;
   private @Nullable NodeImpl node;
@@ -52,7 +53,8 @@ final class VoteFile implements RaftMetaStorage {
   private record Vote(long write, long epoch, String member) {}
 
   /** Creates the vote storage; {@link #init} opens its file. */
-  VoteFile(Path directory, SyncLatencyTracker syncs) {
+  VoteFile(Disk disk, Path directory, SyncLatencyTracker syncs) {
+    this.disk = disk;
     this.directory = directory;
     this.syncs = syncs;
   }
@@ -63,12 +65,15 @@ final class VoteFile implements RaftMetaStorage {
     Path path = directory.resolve("votes");
     try {
       if (!Files.exists(path)) {
+        disk.createDirectories(directory);
         AtomicFileWriter.write(path, initialContent(legacyVote(options)).array());
         Files.deleteIfExists(directory.resolve(LEGACY_FILE));
       }
-      DiskFile opened = Disk.real().open(path);
+      DiskFile opened = disk.open(path);
       file = opened;
       vote = read(opened);
+      // After a kill or a failed sync, the vote may exist only in the page cache.
+      write(opened, vote);
       return true;
     } catch (IOException e) {
       log.error("the votes in {} cannot be read", path, e);
@@ -105,6 +110,11 @@ final class VoteFile implements RaftMetaStorage {
     return HashFunctions.crc32c(slot.duplicate().position(4));
   }
 
+  private static void write(DiskFile open, Vote vote) throws IOException {
+    open.write(encode(vote), vote.write() % SLOTS * SLOT_BYTES);
+    open.force();
+  }
+
   private static Vote read(DiskFile file) throws IOException {
     Vote newest = null;
     for (int number = 0; number < SLOTS; number++) {
@@ -130,10 +140,7 @@ final class VoteFile implements RaftMetaStorage {
       if (open == null) {
         throw new IOException("the vote file is not open");
       }
-      syncs.measure(() -> {
-        open.write(encode(next), next.write() % SLOTS * SLOT_BYTES);
-        open.force();
-      });
+      syncs.measure(() -> write(open, next));
       vote = next;
       return true;
     } catch (IOException e) {

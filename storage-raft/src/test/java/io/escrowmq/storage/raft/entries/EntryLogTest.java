@@ -9,11 +9,13 @@ import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Call;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Repeat;
 import io.escrowmq.spi.storage.testkit.Seeds;
+import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -240,6 +242,70 @@ final class EntryLogTest {
       for (int i = 0; i < written.size(); i++) {
         assertThat(log.read(i + 1)).isEqualTo(written.get(i));
       }
+    }
+  }
+
+  @Test
+  void directIoSyncsFilesAndFolders() throws IOException {
+    try (SyncRecorder syncs = new SyncRecorder(folder);
+        EntryLog log =
+            EntryLog.open(DirectIoDisk.forAllWrites(), folder.resolve("log"), FILE_BYTES)) {
+      log.append(entries(1));
+
+      assertThat(syncs.take()).containsExactly("", "log/1.entries", "log", "log/1.entries");
+    }
+  }
+
+  @Test
+  void aFileWhoseNameWasNotSyncedBeforeARestartSurvivesAPowerCut() throws IOException {
+    FaultyDisk disk = new FaultyDisk(1);
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      disk.fail(Call.FORCE, 2, Repeat.ONCE);
+      assertThatThrownBy(() -> log.restart(10)).hasMessageContaining("fault injection");
+    }
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      log.append(entries(1));
+    }
+
+    assertThat(lastAfterPowerCut(disk)).isEqualTo(10);
+  }
+
+  @Test
+  void deletedFilesAreNotMissedAfterAPowerCut() throws IOException {
+    FaultyDisk disk = new FaultyDisk(1);
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      log.append(entries(200));
+      log.dropBefore(200);
+    }
+
+    assertThat(lastAfterPowerCut(disk)).isEqualTo(200);
+  }
+
+  @Test
+  void anEntryBehindATornOneDoesNotFollowItsReplacement() throws IOException {
+    FaultyDisk disk = new FaultyDisk(1);
+    // Each record fills a block, so the replacement's padding does not erase the next record.
+    EntryData block = new EntryData(new byte[BLOCK_BYTES - EntryRecordHeader.BYTES], false);
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      log.append(List.of(block, block));
+    }
+    flip(files().getFirst(), FileHeader.PAGE_BYTES + 500);
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      log.append(List.of(block));
+    }
+
+    assertThat(lastAfterPowerCut(disk)).isEqualTo(1);
+  }
+
+  private static List<EntryData> entries(int count) {
+    return Collections.nCopies(count, new EntryData(new byte[1000], false));
+  }
+
+  private long lastAfterPowerCut(FaultyDisk disk) throws IOException {
+    disk.cutPower();
+    disk.restorePowerWithoutUnsyncedData();
+    try (EntryLog log = EntryLog.open(disk, folder, FILE_BYTES)) {
+      return log.last();
     }
   }
 

@@ -9,6 +9,8 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -27,9 +29,12 @@ final class VoteFileTest {
 
   @TempDir private Path folder;
 
+  private final FaultyDisk disk = new FaultyDisk(1);
+
   @Test
   void aVoteIsThereAfterARestart() {
-    RaftMetaStorage votes = open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
+    RaftMetaStorage votes =
+        open(new VoteFile(disk, folder, new SyncLatencyTracker(TimeSource.system())));
     assertThat(votes.getTerm()).isZero();
     assertThat(votes.getVotedFor().isEmpty()).isTrue();
     assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue();
@@ -38,7 +43,8 @@ final class VoteFileTest {
 
   @Test
   void theVoteBeforeCountsIfTheLastOneWasInterrupted() throws IOException {
-    RaftMetaStorage votes = open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
+    RaftMetaStorage votes =
+        open(new VoteFile(disk, folder, new SyncLatencyTracker(TimeSource.system())));
     assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue(); // stored in the second slot
     assertThat(votes.setTermAndVotedFor(8, SECOND)).isTrue(); // stored in the first slot
     try (RandomAccessFile file = new RandomAccessFile(folder.resolve("votes").toFile(), "rw")) {
@@ -57,9 +63,47 @@ final class VoteFileTest {
     assertVote(reopen(votes), 41, SECOND);
   }
 
+  @Test
+  void aVoteSurvivesAPowerCut() throws IOException {
+    RaftMetaStorage votes =
+        open(new VoteFile(disk, folder, new SyncLatencyTracker(TimeSource.system())));
+    assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue();
+
+    disk.cutPower();
+    disk.restorePowerWithoutUnsyncedData();
+
+    assertVote(reopen(votes), 7, FIRST);
+  }
+
+  /** JRaft grants a repeated request for the vote that it has read, without another write. */
+  @Test
+  void aVoteThatWasReadAfterAFailedSyncSurvivesAPowerCut() throws IOException {
+    RaftMetaStorage votes =
+        open(new VoteFile(disk, folder, new SyncLatencyTracker(TimeSource.system())));
+    disk.fail(FaultyDisk.Call.FORCE, 1, FaultyDisk.Repeat.ONCE);
+    assertThat(votes.setTermAndVotedFor(7, FIRST)).isFalse();
+    votes = reopen(votes);
+    assertVote(votes, 7, FIRST);
+
+    disk.cutPower();
+    disk.restorePowerWithoutUnsyncedData();
+
+    assertVote(reopen(votes), 7, FIRST);
+  }
+
+  @Test
+  void aNewFolderIsSyncedInItsParent() throws IOException {
+    try (SyncRecorder syncs = new SyncRecorder(folder)) {
+      open(new VoteFile(disk, folder.resolve("meta"), new SyncLatencyTracker(TimeSource.system())))
+          .shutdown();
+
+      assertThat(syncs.take()).contains("");
+    }
+  }
+
   private RaftMetaStorage reopen(RaftMetaStorage before) {
     before.shutdown();
-    return open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
+    return open(new VoteFile(disk, folder, new SyncLatencyTracker(TimeSource.system())));
   }
 
   private static RaftMetaStorage open(RaftMetaStorage votes) {

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Adapts a Raft group to the contract kit. All members' commitlogs are on the kit's faulty disk;
- * only SOFAJRaft's log is on the real disk.
+ * only SOFAJRaft's log is on the real disk, because a member stops when that log is full. {@link
+ * MemberDiskFaultIT} covers that log.
  */
 record GroupEngine(StorageProvider provider, Map<String, String> options)
     implements EngineUnderTest {

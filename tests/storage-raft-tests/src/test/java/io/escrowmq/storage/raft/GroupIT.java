@@ -14,7 +14,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
@@ -78,6 +77,7 @@ final class GroupIT {
   }
 
   @Test
+  @Tag("campaign")
   void whatTheLeaderWritesAllHave() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       write(group, 20);
@@ -110,6 +110,7 @@ final class GroupIT {
   }
 
   @Test
+  @Tag("campaign")
   void othersGoOnWithoutTheLeaderWhichFollowsWhenItIsBack() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       write(group, 5);
@@ -240,7 +241,7 @@ final class GroupIT {
       int full = (group.awaitLeader() + 1) % 3;
       group.stop(full);
       FaultyDisk disk = new FaultyDisk(1);
-      group.start(full, new StorageContext(TimeSource.system(), disk));
+      group.start(full, StoreOnlyDisk.of(TimeSource.system(), disk));
       group.awaitEqual();
 
       disk.fullAfter(0);
@@ -276,7 +277,7 @@ final class GroupIT {
       int full = (group.awaitLeader() + 1) % 3;
       group.stop(full);
       FaultyDisk disk = new FaultyDisk(1);
-      group.start(full, new StorageContext(TimeSource.system(), disk));
+      group.start(full, StoreOnlyDisk.of(TimeSource.system(), disk));
       group.awaitEqual();
       disk.fullAfter(0);
       write(group, 40);

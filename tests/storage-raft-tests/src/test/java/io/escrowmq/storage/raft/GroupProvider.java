@@ -73,7 +73,7 @@ abstract class GroupProvider implements StorageProvider {
       boolean open = false;
       try {
         for (int member = 0; member < members; member++) {
-          group.start(member, context);
+          group.start(member, StoreOnlyDisk.of(context.time(), context.disk()));
         }
         GroupStorage storage = new GroupStorage(group);
         verify(group);

@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.format.LogChunkCodec;
@@ -96,7 +97,12 @@ final class StandbyIT {
       assertThatThrownBy(() -> promote(servers, voters.getFirst()))
           .hasMessageContaining("does not belong to a standby");
 
-      assertThat(promote(servers, standby)).hasSize(1).doesNotContain(0L);
+      try (SyncRecorder syncs = new SyncRecorder(servers.folderOf(standby))) {
+        assertThat(promote(servers, standby)).hasSize(1).doesNotContain(0L);
+        assertThat(syncs.take())
+            .as("the old cluster's files are durably deleted before the promotion ends")
+            .containsSubsequence("standby.next", "shard-0", "", "standby.next");
+      }
 
       String former = voters.getFirst() + "," + standby;
       Files.writeString(file, "PROMOTING 1 " + former);
