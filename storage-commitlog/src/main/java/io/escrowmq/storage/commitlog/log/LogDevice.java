@@ -136,6 +136,11 @@ public final class LogDevice {
       durable = upTo;
       syncs.incrementAndGet();
       mark.write(upTo);
+    } catch (IOException | RuntimeException e) {
+      // Fail before unlocking. Linux reports a lost write only once, so the sync of a waiting
+      // thread would succeed, and would declare the lost data durable.
+      fail(e);
+      throw e;
     } finally {
       forcing.unlock();
     }

@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import io.escrowmq.storage.commitlog.log.SegmentFactory.Pace;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -372,6 +373,47 @@ class SegmentRecyclingTest {
 
     assertThat(Files.readAllBytes(segments.first().path())[lastByte]).isZero();
     assertThat(positions(new LogScanner(segments, OLD_FIRST))).containsExactly(OLD_FIRST, second);
+  }
+
+  @Test
+  void aTruncatedTailStaysTruncatedAfterAPowerCut() throws IOException {
+    fillFirst();
+    new LogScanner(segments, OLD_FIRST).truncate();
+
+    FaultyDisk faulty = (FaultyDisk) disk;
+    faulty.cutPower();
+    faulty.restorePowerWithoutUnsyncedData();
+    reopen(LogKind.SINGLE);
+
+    assertThat(new LogScanner(segments, OLD_FIRST).remainder().damaged()).isFalse();
+  }
+
+  /** Otherwise a power cut could keep a later step without an earlier one, and leave a gap. */
+  @Test
+  void eachStepInTheLifeOfAFileIsSyncedBeforeTheNext() throws IOException {
+    useDisk(Disk.real(), "real");
+    try (SyncRecorder syncs = new SyncRecorder(directory)) {
+      var _ = recycleFirst();
+      assertThat(syncs.take())
+          .as("spare name, header, new name")
+          .containsExactly("", "0.spare", "");
+
+      segments.add(segments.create(3 * CAPACITY, CAPACITY, 0, _ -> Pace.STEADY));
+      String name = segments.last().path().getFileName().toString();
+      assertThat(syncs.take())
+          .as("zeros, size, header, name")
+          .containsExactly(name, name, name, "");
+
+      segments.delete(segments.first());
+      assertThat(syncs.take()).as("deletion").containsExactly("");
+
+      new GradualFileDeleter(disk, new StallLog(() -> 0))
+          .delete(segments.first().path(), () -> true);
+      assertThat(syncs.take()).as("gradual deletion").containsExactly("");
+
+      reopen(LogKind.SINGLE);
+      assertThat(syncs.take()).as("names that the last process left unsynced").containsExactly("");
+    }
   }
 
   private LogSegment largeFirstSegment() throws IOException {

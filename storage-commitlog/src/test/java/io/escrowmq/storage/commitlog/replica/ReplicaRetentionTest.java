@@ -10,8 +10,11 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.RetentionGuard;
+import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.testkit.ReadersThatKeepUp;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.storage.commitlog.CommitLogEngine;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -101,6 +104,37 @@ class ReplicaRetentionTest {
       var _ = group.member(0).termStorage().maintenance().readBy(new ReadersThatKeepUp());
       retain(group, 0);
       assertThat(firstPosition(group, 0)).isPositive();
+    }
+  }
+
+  /** Like a crash, a snapshot keeps the views only as of their last completed checkpoint. */
+  @Test
+  void segmentsAndRaftEntriesAreGivenUpOnlyAfterACompletedCheckpoint() throws IOException {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 1)) {
+      for (int i = 0; i < 6; i++) {
+        RandomWorkload.write(
+            group.storage(), RandomWorkload.append(RandomWorkload.ORDERS, 100_000));
+      }
+      group.time().advance(Duration.ofHours(2));
+      RandomWorkload.write(group.storage(), RandomWorkload.append(RandomWorkload.ORDERS, 200_000));
+      retain(group, 0);
+      assertThat(checkpointAfterCrash(group, "retained").first()).isPositive();
+
+      RandomWorkload.write(group.storage(), RandomWorkload.put("a", "1"));
+      long end = group.leader().store().checkpoint().end();
+      assertThat(checkpointAfterCrash(group, "checkpointed").end()).isEqualTo(end);
+    }
+  }
+
+  private ReplicaCheckpoint checkpointAfterCrash(ReplicaGroupFixture group, String name)
+      throws IOException {
+    Path copy = directory.resolve(name);
+    var _ = group.leader().store().snapshots().write(copy);
+    try (ReplicaStore crashed =
+        ReplicaStore.open(
+            StorageSettings.defaults(copy).withOptions(new CommitLogEngine().options(copy)),
+            group.context())) {
+      return crashed.lastCheckpoint();
     }
   }
 
