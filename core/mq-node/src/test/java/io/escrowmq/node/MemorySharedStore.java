@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Leases in memory, shared by the servers of one test; every shard opens empty. */
 final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegister {
@@ -30,6 +31,8 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
   private String place = "";
   private String wanted = "";
   private Runnable listener = () -> {};
+  private Runnable onLease = () -> {};
+  private UnaryOperator<Storage> onOpen = UnaryOperator.identity();
 
   private record Row(String server, long epoch, String address, long untilNanos) {}
 
@@ -94,6 +97,16 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
     listener.run();
   }
 
+  /** Sets an action that runs after a lease is granted or renewed, before the response. */
+  synchronized void onLease(Runnable action) {
+    onLease = action;
+  }
+
+  /** Sets a wrapper for the stores of shards. Call this method before a server starts. */
+  void onOpen(UnaryOperator<Storage> wrapper) {
+    onOpen = wrapper;
+  }
+
   private void answer() {
     if (away) {
       throw new StorageException.Unavailable(
@@ -134,6 +147,7 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
       return Optional.empty();
     }
     rows.set(shard, new Row(server, row.epoch() + 1, "", time.nanos() + ttl.toNanos()));
+    onLease.run();
     return Optional.of(new ShardLease(shard, server, row.epoch() + 1));
   }
 
@@ -144,6 +158,7 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
     if (mine) {
       long until = time.nanos() + ttl.toNanos();
       rows.set(lease.shard(), new Row(lease.server(), lease.epoch(), address, until));
+      onLease.run();
     }
     return mine;
   }
@@ -180,8 +195,9 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
 
   @Override
   public Storage open(ShardLease lease) {
-    return new InMemoryStorageProvider()
-        .open(StorageSettings.defaults(directory), StorageContext.system());
+    return onOpen.apply(
+        new InMemoryStorageProvider()
+            .open(StorageSettings.defaults(directory), StorageContext.system()));
   }
 
   @Override

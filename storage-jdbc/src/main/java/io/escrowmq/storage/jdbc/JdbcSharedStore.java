@@ -338,6 +338,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
         settings, context, connectionFactory.forShard(shard), observer.last(lease.shard()));
   }
 
+  /** For tests, which must know that a commit has been observed. */
+  ShardObserver observer() {
+    return observer;
+  }
+
   @Override
   public Tables tables(int shard) {
     String table = connectionFactory.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row";

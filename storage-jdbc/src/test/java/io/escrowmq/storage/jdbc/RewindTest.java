@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies a running engine whose database loses commits or is taken over by another server. */
 final class RewindTest {
@@ -263,6 +265,24 @@ final class RewindTest {
       awaitHealth(storage, health -> health.reason().contains("not written by this server"));
       assertThatThrownBy(() -> append(storage, ORDERS, 1)).hasMessageContaining("another server");
       assertThat(storage.maintenance().health().needsReopen()).isFalse();
+    }
+  }
+
+  /** The other server has released the store, or has continued a restored store with its epoch. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "group_no = group_no + 1, epoch = 0",
+        "group_no = group_no - 1, store_ms = store_ms + 1"
+      })
+  void anOwnerStaysDownAfterAnotherServerThatLeftNoHigherEpoch(String change) throws SQLException {
+    try (Storage storage = store.open()) {
+      append(storage, ORDERS, 1);
+      store.execute(
+          "delete from mq_group where group_no < (select max(group_no) from mq_group); update mq_group set "
+              + change);
+
+      assertThatThrownBy(() -> append(storage, ORDERS, 1)).hasMessageContaining("another server");
     }
   }
 

@@ -202,6 +202,14 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     }
   }
 
+  /** Returns the number of writes for which RocksDB has synced its log. For tests. */
+  long syncedWrites() throws RocksDBException {
+    try (Access _ = families.enter()) {
+      return Long.parseLong(
+          rocks.getMapProperty("rocksdb.dbstats").getOrDefault("db.wal_syncs", "0"));
+    }
+  }
+
   /** Returns the sequence number of the last change. */
   long sequence() {
     try (Access _ = families.enter()) {

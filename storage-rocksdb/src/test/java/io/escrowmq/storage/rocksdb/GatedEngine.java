@@ -22,6 +22,7 @@ final class GatedEngine implements EngineUnderTest {
 
   private final Semaphore permits = new Semaphore(0);
   private final AtomicInteger groups = new AtomicInteger();
+  private volatile RocksDbDatabase database;
   private volatile boolean isClosed;
   private volatile int failsFrom = NEVER;
   private volatile Status.SubCode reason = Status.SubCode.None;
@@ -41,6 +42,11 @@ final class GatedEngine implements EngineUnderTest {
   /** Whether a group commit is waiting at the closed gate. */
   boolean isSomebodyWaiting() {
     return permits.hasQueuedThreads();
+  }
+
+  /** The synced writes since the store was opened, as RocksDB itself counts them. */
+  long syncedWrites() throws RocksDBException {
+    return database.syncedWrites();
   }
 
   /** Groups written so far. */
@@ -77,11 +83,13 @@ final class GatedEngine implements EngineUnderTest {
         return RocksDbStorage.open(
             settings,
             context,
-            sink ->
-                (batch, sync) -> {
-                  pass();
-                  sink.write(batch, sync);
-                });
+            sink -> {
+              database = (RocksDbDatabase) sink;
+              return (batch, sync) -> {
+                pass();
+                sink.write(batch, sync);
+              };
+            });
       }
     };
   }

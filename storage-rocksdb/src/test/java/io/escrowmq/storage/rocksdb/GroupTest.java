@@ -13,7 +13,12 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.spi.storage.testkit.StorageFixture;
+import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import io.escrowmq.spi.storage.testkit.contract.StorageContract;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.RocksDBException;
 
 /**
  * Verifies that each batch of a group commit sees the earlier batches, and gets its own receipt.
@@ -113,6 +119,34 @@ class GroupTest extends StorageContract {
     assertThatThrownBy(() -> await(storage().write(replicated)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no replicas");
+  }
+
+  @Test
+  void aGroupIsSyncedIfAnyOfItsBatchesIsDurable() throws RocksDBException, IOException {
+    WriteBatch written =
+        new WriteBatch(List.of(appendOf("written")), Optional.of(Durability.WRITTEN));
+    append(ORDERS, "first");
+    long before = gate.syncedWrites();
+    together(WriteBatch.of(appendOf("durable")), written);
+    assertThat(gate.syncedWrites())
+        .as("the group at the gate, and this group")
+        .isEqualTo(before + 2);
+
+    Path mark = fixture().directory().resolve("durable-mark");
+    byte[] synced = Files.readAllBytes(mark);
+    await(storage().write(written));
+    assertThat(mark).hasBinaryContent(synced);
+  }
+
+  @Test
+  void aNewStoreSyncsItsDirectoryAndItsFormat() throws IOException {
+    Path parent = Files.createDirectories(scratch("parent"));
+    try (SyncRecorder syncs = new SyncRecorder(parent);
+        StorageFixture created = new StorageFixture(new RocksDbEngine(), parent.resolve("store"))) {
+      created.open();
+
+      assertThat(syncs.take()).containsExactly("", "store/format.new", "store");
+    }
   }
 
   /** Writes batches so that they are decided in one group. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
@@ -146,6 +147,26 @@ class MessageBucketTest extends StorageContract {
     assertThat(bounds(ORDERS)).isEqualTo(QueueBounds.EMPTY);
     apply(releases.subList(0, 2).toArray(Mutation[]::new));
     assertThat(bounds(ORDERS).max()).isEqualTo(2);
+  }
+
+  /**
+   * RocksDB drops a bucket durably, so the changes that stop referring to it must be durable too.
+   */
+  @Test
+  void droppingABucketSyncsTheLog() throws RocksDBException {
+    append(ORDERS, "old");
+    time().advance(RETENTION.plusHours(1));
+    append(ORDERS, "young");
+    long before = syncsWithoutBatches();
+
+    storage().maintenance().retain();
+
+    assertThat(texts(ORDERS)).containsExactly("young");
+    assertThat(syncsWithoutBatches()).isGreaterThan(before);
+  }
+
+  private long syncsWithoutBatches() throws RocksDBException {
+    return gate.syncedWrites() - storage().maintenance().statistics().get("syncs");
   }
 
   private static StorageSettings releasingLittle(StorageSettings settings) {

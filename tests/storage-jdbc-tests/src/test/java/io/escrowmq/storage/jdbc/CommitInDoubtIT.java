@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,29 @@ class CommitInDoubtIT {
       try (MessageBatch batch = storage.log().read(QUEUE, 0, new ReadLimits(1000, 1 << 20))) {
         assertThat(batch.messages().stream().map(SampleMessages::textOf)).containsExactly("half");
       }
+    }
+  }
+
+  /** The second cut commit starts a session, whose row takes the number of the lost group. */
+  @Test
+  void theCommitOfALaterSessionIsNotTakenForTheLostOne() throws Exception {
+    String url = PostgresServer.preparedUrlFor(directory);
+    int serverPort = URI.create(url.substring("jdbc:".length())).getPort();
+    try (CuttingProxy proxy = new CuttingProxy(serverPort);
+        Storage storage = open(url.replace(":" + serverPort + "/", ":" + proxy.port() + "/"))) {
+      proxy.cut(Cut.BEFORE_THE_SERVER_SEES_IT);
+      proxy.cut(Cut.AFTER_THE_SERVER_DID_IT);
+      HoldId id = new HoldId(1, 7);
+
+      boolean acknowledged =
+          storage
+              .write(WriteBatch.of(hold(id, "half")))
+              .handle((_, failure) -> failure == null)
+              .toCompletableFuture()
+              .join();
+
+      assertThat(proxy.cuts()).isEqualTo(2);
+      assertThat(storage.escrow().get(id).isPresent()).isEqualTo(acknowledged);
     }
   }
 

@@ -12,9 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A proxy for PostgreSQL that parses just enough of the client's messages to detect a COMMIT. On
@@ -29,7 +31,7 @@ final class CuttingProxy implements AutoCloseable {
 
   private final ServerSocket listening;
   private final int serverPort;
-  private final AtomicReference<Cut> next = new AtomicReference<>(Cut.NONE);
+  private final Queue<Cut> next = new ConcurrentLinkedQueue<>();
   private final AtomicInteger cuts = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
 
@@ -50,9 +52,9 @@ final class CuttingProxy implements AutoCloseable {
     return listening.getLocalPort();
   }
 
-  /** The next COMMIT on any connection is cut. */
+  /** The next COMMIT on any connection is cut. Each further call cuts one more. */
   void cut(Cut cut) {
-    next.set(cut);
+    next.add(cut);
   }
 
   /** How often a client has asked for a response, with a Sync or a simple query. */
@@ -112,7 +114,8 @@ final class CuttingProxy implements AutoCloseable {
           byte[] body = new byte[in.readInt() - 4];
           in.readFully(body);
           countRequest(type, body);
-          Cut cut = isCommit(type, body) ? next.getAndSet(Cut.NONE) : Cut.NONE;
+          Cut cut =
+              isCommit(type, body) ? Objects.requireNonNullElse(next.poll(), Cut.NONE) : Cut.NONE;
           if (cut == Cut.BEFORE_THE_SERVER_SEES_IT) {
             cuts.incrementAndGet();
             return;

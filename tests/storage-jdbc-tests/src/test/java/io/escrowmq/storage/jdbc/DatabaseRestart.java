@@ -66,6 +66,11 @@ abstract class DatabaseRestart {
   /** Starts a server. */
   abstract Database start(Path folder) throws Exception;
 
+  /** Returns, for each round, whether the database is killed instead of stopped. */
+  List<Boolean> kills() {
+    return List.of(false, true, true);
+  }
+
   @Test
   void nothingAcknowledgedIsLostAndServiceResumes() throws Exception {
     try (Database server = start(directory.resolve("database"));
@@ -75,7 +80,7 @@ abstract class DatabaseRestart {
         int thread = i;
         writers.add(Thread.ofVirtual().start(() -> write(storage, thread)));
       }
-      for (boolean kill : new boolean[] {false, true, true}) {
+      for (boolean kill : kills()) {
         awaitProgress();
         if (kill) {
           server.kill();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts and kills of PostgreSQL. */
-@Tag("campaign")
 class DatabaseRestartIT extends DatabaseRestart {
 
   @Override
@@ -27,7 +27,13 @@ class DatabaseRestartIT extends DatabaseRestart {
     return new Postgres(folder);
   }
 
+  @Override
+  List<Boolean> kills() {
+    return Boolean.getBoolean("escrowmq.campaign") ? super.kills() : List.of(true);
+  }
+
   @Test
+  @Tag("campaign")
   void aServerThatStartsBeforeItsDatabaseWaitsForIt(@TempDir Path folder) throws Exception {
     try (Database database = start(folder.resolve("data"))) {
       database.stop();
