@@ -142,6 +142,8 @@ public final class ClusterServer implements RunningServer {
     bootstrap.open(
         settings.storageType(),
         () -> {
+          StartupRetry.run(
+              () -> leaseManager.unreadableShards().start(this::shards, cluster.lease()));
           StartupRetry.run(this::requireKeys);
           String address = StoredAddresses.text(nameServerAddress());
           if (!nameServerAddress().equals(NO_ADDRESS)) {
@@ -434,6 +436,17 @@ public final class ClusterServer implements RunningServer {
   private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
     List<Integer> unserved =
         view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
+    Optional<String> refusal = leaseManager.unreadableShards().refusal();
+    if (refusal.isPresent()) {
+      StorageHealth outdated =
+          new StorageHealth(StorageHealth.State.DEGRADED, refusal.get(), StoreFeatures.REMEDY);
+      return new NodeHealth(
+          unserved.size() < view.shards().size(),
+          outdated.reason(),
+          outdated.remedy(),
+          outdated,
+          listening);
+    }
     if (unserved.isEmpty()) {
       StorageHealth storage =
           replicaTroubles().stream()
@@ -476,6 +489,7 @@ public final class ClusterServer implements RunningServer {
     if (!closing.compareAndSet(false, true)) {
       return;
     }
+    leaseManager.unreadableShards().close();
     leaseManager.stop(settings.shutdownGrace());
     nameServerProtocols.forEach(protocol -> protocol.server().close());
     store.close();

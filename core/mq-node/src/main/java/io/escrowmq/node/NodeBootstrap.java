@@ -81,7 +81,12 @@ final class NodeBootstrap {
       Iterable<StorageProvider> engines, Iterable<? extends ProtocolProvider> protocols) {
     StorageProvider engine = engine(settings.storageType(), engines);
     return start(
-        () -> open(engine.id(), () -> engine.open(settings.storage(), context)),
+        () ->
+            open(
+                engine.id(),
+                () ->
+                    StoreFeatures.CURRENT.requireReadable(
+                        engine.open(settings.storage(), context))),
         protocols,
         Optional.empty(),
         () -> true);
@@ -130,6 +135,7 @@ final class NodeBootstrap {
     Storage engine = opened.get();
     started.push(engine);
     rejectUnfinishedCopy(engine);
+    StoreFeatures.CURRENT.declare(engine);
     Storage storage = new ArchiveOpener(settings, context.time(), background).open(engine);
     // The returned store replaces the engine on the cleanup stack, because closing that store also
     // closes the engine.

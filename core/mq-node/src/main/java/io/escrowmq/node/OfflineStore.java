@@ -68,10 +68,11 @@ public final class OfflineStore {
     return translateErrors(
         location,
         () ->
-            engine
-                .shardFiles()
-                .map(files -> openShard.apply(files, settings))
-                .orElseGet(() -> engine.open(settings, context)));
+            StoreFeatures.CURRENT.requireReadable(
+                engine
+                    .shardFiles()
+                    .map(files -> openShard.apply(files, settings))
+                    .orElseGet(() -> engine.open(settings, context))));
   }
 
   /** Whether the store exists. Throws if that cannot be determined. Creates nothing. */

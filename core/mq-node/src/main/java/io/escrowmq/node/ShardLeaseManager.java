@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -31,13 +30,6 @@ final class ShardLeaseManager {
 
   private static final Logger log = LoggerFactory.getLogger(ShardLeaseManager.class);
   private static final int ROUNDS_PER_LEASE = 6;
-  private static final int MAX_DOUBLINGS = 6;
-
-  /**
-   * How often the backoff after a failed open may double if the store decides which server serves a
-   * shard, as Raft does. The limit is low, because no other server may be able to take the shard.
-   */
-  private static final int MAX_DOUBLINGS_IF_PLACED = 1;
 
   /**
    * The time within which the node of a lost shard releases its ports, unless a component hangs.
@@ -62,7 +54,7 @@ final class ShardLeaseManager {
    */
   private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
 
-  private final Map<Integer, OpenFailure> failures = new ConcurrentHashMap<>();
+  private final ShardOpenBackoff backoff;
   private final Semaphore wakeUp = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile ClusterView view =
@@ -95,12 +87,10 @@ final class ShardLeaseManager {
     this.store = store;
     this.time = time;
     this.opener = opener;
+    this.backoff = new ShardOpenBackoff(settings, store, time);
     this.self = new ServerState(settings.serverName(), "", "", true);
     store.onChange(wakeUp::release);
   }
-
-  /** A failure to open a shard, and the time until which the shard is left to other servers. */
-  private record OpenFailure(RuntimeException reason, int times, long untilNanos) {}
 
   private enum Phase {
     RUNNING,
@@ -118,6 +108,10 @@ final class ShardLeaseManager {
     return view;
   }
 
+  UnreadableShardMonitor unreadableShards() {
+    return placement.unreadableShards();
+  }
+
   Collection<OwnedShard> owned() {
     return owned.values().stream().filter(shard -> !shard.isLost()).toList();
   }
@@ -129,7 +123,7 @@ final class ShardLeaseManager {
 
   /** Returns the failure of a shard that could not be opened here, or null. */
   @Nullable RuntimeException openFailure() {
-    return failures.values().stream().findFirst().map(OpenFailure::reason).orElse(null);
+    return backoff.anyFailure();
   }
 
   /**
@@ -219,12 +213,12 @@ final class ShardLeaseManager {
    */
   private List<Thread> runRound() {
     long requestedNanos = time.nanos();
-    boolean failing =
-        failures.values().stream().anyMatch(failure -> failure.untilNanos() - requestedNanos > 0);
+    boolean failing = backoff.delaysAny(requestedNanos);
     store
         .register()
         .announce(
-            new ServerState(self.name(), self.address(), self.http(), !failing && !isDrained()),
+            new ServerState(
+                self.name(), self.address(), self.http(), !failing && placement.takesShards()),
             settings.lease());
     owned().forEach(shard -> renewLease(shard, requestedNanos));
     ClusterView now = new ClusterView(store.leases().shards(), store.register().servers(), "");
@@ -337,9 +331,7 @@ final class ShardLeaseManager {
     List<Thread> opening = new ArrayList<>();
     for (int shard : free) {
       boolean forOthers = placement.shouldLeaveToOthers(shard, mine > minLoad);
-      OpenFailure failure = failures.get(shard);
-      boolean notYet = failure != null && failure.untilNanos() - requestedNanos > 0;
-      if (notYet || owned(shard) != null || forOthers) {
+      if (backoff.delays(shard, requestedNanos) || owned(shard) != null || forOthers) {
         continue;
       }
       var lease = store.leases().acquire(shard, settings.serverName(), settings.lease());
@@ -390,7 +382,7 @@ final class ShardLeaseManager {
           try {
             EscrowNode node = opener.open(shard);
             shard.setNode(node);
-            failures.remove(shard.shard());
+            backoff.onOpened(shard.shard());
             if (shard.isLost()) {
               node.abandon();
             } else if (shard.closing()) {
@@ -412,7 +404,7 @@ final class ShardLeaseManager {
     if (isFenced(reason) || isLost(shard)) {
       log.info("shard {} was lost while it was being opened: {}", shard.shard(), reason.toString());
     } else {
-      failures.compute(shard.shard(), (_, before) -> failed(reason, before));
+      backoff.onFailure(shard.shard(), reason);
       log.error("shard {} cannot be served here: {}", shard.shard(), reason.toString());
     }
     owned.remove(shard.shard(), shard);
@@ -437,16 +429,6 @@ final class ShardLeaseManager {
     } catch (StorageException e) {
       return false;
     }
-  }
-
-  /**
-   * Returns the shard's failure record after one more failed open. Each failure doubles the time
-   * before this server tries the shard again, so that other servers can acquire it.
-   */
-  private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
-    int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
-    int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);
-    return new OpenFailure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
   }
 
   private Thread closeAndRelease(OwnedShard shard, String why) {

@@ -66,7 +66,12 @@ final class ShardNodeOpener {
     Supplier<Storage> opened =
         () ->
             bootstrap.open(
-                name, () -> checkSharedSettings(shard.shard(), store.open(shard.lease()), node));
+                name,
+                () ->
+                    checkSharedSettings(
+                        shard.shard(),
+                        StoreFeatures.CURRENT.requireReadable(store.open(shard.lease())),
+                        node));
     return bootstrap.start(
         opened,
         protocols,

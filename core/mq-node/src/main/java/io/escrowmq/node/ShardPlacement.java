@@ -18,6 +18,7 @@ final class ShardPlacement {
   private final RoutePropagationTracker routes;
   private final int maxFreeRounds;
   private final Map<Integer, Integer> freeRounds = new ConcurrentHashMap<>();
+  private final UnreadableShardMonitor unreadable;
   private volatile boolean drained;
 
   /**
@@ -30,6 +31,16 @@ final class ShardPlacement {
     this.server = server;
     this.routes = routes;
     this.maxFreeRounds = maxFreeRounds;
+    this.unreadable = new UnreadableShardMonitor(store);
+  }
+
+  UnreadableShardMonitor unreadableShards() {
+    return unreadable;
+  }
+
+  /** Whether other servers may hand shards to this server. */
+  boolean takesShards() {
+    return !drained && unreadable.refusal().isEmpty();
   }
 
   /** Sets whether this server is drained. May be called from any thread. */
@@ -55,7 +66,9 @@ final class ShardPlacement {
    */
   boolean shouldLeaveToOthers(int shard, boolean hasMore) {
     boolean unclaimed = freeRounds.merge(shard, 1, Integer::sum) > maxFreeRounds;
-    return (drained || hasMore) && !unclaimed && !store.placesShards();
+    // A leader must acquire even an unreadable shard: only the release passes the leadership on.
+    return !store.placesShards()
+        && (unreadable.isUnreadable(shard) || ((drained || hasMore) && !unclaimed));
   }
 
   /**

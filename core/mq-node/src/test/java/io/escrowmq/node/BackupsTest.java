@@ -100,6 +100,26 @@ final class BackupsTest {
   }
 
   @Test
+  void aBackupWithAFeatureOfALaterReleaseIsNotRestored() throws Exception {
+    StoreLocation data = side("commitlog", "data");
+    Path backups = directory.resolve("backups");
+    Storage storage = OfflineStore.open(data, StorageContext.system());
+    LaterRelease.useFeature(storage);
+    try (EscrowNode node =
+            new NodeBootstrap(settings(data), StorageContext.system())
+                .start(() -> storage, List.of(), Optional.empty(), () -> true);
+        BackupManager manager = new BackupManager(backups, StorageContext.system())) {
+      var _ = manager.begin(node, Optional.of("later"), false);
+      assertThat(finished(manager, "later").failure()).isEmpty();
+    }
+
+    for (StoreLocation to : List.of(side("commitlog", "files"), side("rocksdb", "copy"))) {
+      refused(backups.resolve("later"), to, Reason.NOT_USABLE, LaterRelease.FEATURE);
+      assertThat(OfflineStore.exists(to)).isFalse();
+    }
+  }
+
+  @Test
   void aBackupThatIsNotWholeIsNotRestored() throws Exception {
     Path backup = backup(side("commitlog", "data"), "backup");
     StoreLocation to = side("commitlog", "to");

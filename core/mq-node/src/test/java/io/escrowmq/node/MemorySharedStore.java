@@ -1,7 +1,10 @@
 package io.escrowmq.node;
 
 import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases;
+import io.escrowmq.spi.storage.ShardLeases.ShardLease;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -9,6 +12,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +30,7 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
   private final Path directory;
   private final List<Row> rows = new ArrayList<>();
   private final Map<String, Timed> servers = new TreeMap<>();
+  private final Map<Integer, Storage> contents = new TreeMap<>();
   private boolean away;
   private long announcements;
   private String place = "";
@@ -202,7 +207,17 @@ final class MemorySharedStore implements SharedStore, ShardLeases, ServerRegiste
 
   @Override
   public Tables tables(int shard) {
-    throw new UnsupportedOperationException("rows of other servers");
+    return contents(shard).tables();
+  }
+
+  /** Returns the store whose rows other servers see as the shard's. */
+  synchronized Storage contents(int shard) {
+    return contents.computeIfAbsent(
+        shard,
+        _ ->
+            InMemoryStorage.open(
+                StorageSettings.defaults(directory.resolve("shard-" + shard)),
+                StorageContext.system()));
   }
 
   @Override

@@ -104,6 +104,30 @@ final class ShardLeaseManagerTest {
   }
 
   @Test
+  void aServerLeavesAShardThatItWouldMisreadToOthers() {
+    ShardLeaseManager later = start("later");
+    ShardLeaseManager earlier = keeper("earlier", this::open);
+    LaterRelease.useFeature(store.contents(0));
+    earlier.unreadableShards().check(store.shards());
+    earlier.start("earlier:9876");
+    assertThat(store.servers())
+        .filteredOn("takesShards", true)
+        .extracting("name")
+        .containsExactly("later");
+
+    keepers.remove(later);
+    later.stop(Duration.ofSeconds(1));
+    awaitShares(Map.of("earlier", SHARDS - 1));
+    long before = store.announcements();
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> store.announcements() > before + 8);
+    assertThat(store.shards().getFirst().epoch()).as("acquisitions of the shard").isOne();
+
+    LaterRelease.stopUsingFeature(store.contents(0));
+    earlier.unreadableShards().check(store.shards());
+    awaitShares(Map.of("earlier", SHARDS));
+  }
+
+  @Test
   void aServerThatStopsGivesItsShardsBackAtOnce() {
     start("a");
     ShardLeaseManager leaving = start("b");

@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.links.connector.SiteSettings;
@@ -45,6 +46,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data of a broker, moved from engine to engine, and the broker going on there. */
 final class StorageCopyTest {
@@ -88,6 +91,35 @@ final class StorageCopyTest {
       goesOn(copy, known);
     }
     goesOn(first, known);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"commitlog", "rocksdb", "jdbc"})
+  void aStoreIsNeitherServedNorCopiedWhileItUsesAFeatureOfALaterRelease(String engine) {
+    StoreLocation from = side(engine, "from");
+    StoreLocation to = side("rocksdb", "to");
+    List<String> tables;
+    try (Storage storage = OfflineStore.open(from, StorageContext.system())) {
+      LaterRelease.useFeature(storage);
+      tables = storage.tables().names();
+    }
+
+    assertThatExceptionOfType(NodeStartException.class)
+        .isThrownBy(() -> EscrowNode.start(settings(from)).close())
+        .withMessageContaining(LaterRelease.FEATURE)
+        .returns(StoreFeatures.REMEDY, NodeStartException::remedy);
+    refused(from, to, Reason.NOT_USABLE, LaterRelease.FEATURE, StoreFeatures.REMEDY);
+
+    assertThat(OfflineStore.exists(to)).isFalse();
+    try (Storage storage =
+        LaterRelease.FEATURES.requireReadable(
+            NodeBootstrap.engine(engine).open(from.settings(), StorageContext.system()))) {
+      assertThat(storage.tables().names()).isEqualTo(tables);
+      LaterRelease.stopUsingFeature(storage);
+    }
+    try (EscrowNode node = EscrowNode.start(settings(from))) {
+      assertThat(node.health().canSend()).isTrue();
+    }
   }
 
   @Test

@@ -1,0 +1,63 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the shards that this server has failed to open, and when to try again. Thread-safe. */
+final class ShardOpenBackoff {
+  private static final int MAX_DOUBLINGS = 6;
+
+  /**
+   * How often the backoff after a failed open may double if the store decides which server serves a
+   * shard, as Raft does. The limit is low, because no other server may be able to take the shard.
+   */
+  private static final int MAX_DOUBLINGS_IF_PLACED = 1;
+
+  private final ClusterSettings settings;
+  private final SharedStore store;
+  private final TimeSource time;
+  private final Map<Integer, OpenFailure> failures = new ConcurrentHashMap<>();
+
+  /** A failure to open a shard, and the time until which the shard is left to other servers. */
+  private record OpenFailure(RuntimeException reason, int times, long untilNanos) {}
+
+  ShardOpenBackoff(ClusterSettings settings, SharedStore store, TimeSource time) {
+    this.settings = settings;
+    this.store = store;
+    this.time = time;
+  }
+
+  void onOpened(int shard) {
+    failures.remove(shard);
+  }
+
+  void onFailure(int shard, RuntimeException reason) {
+    failures.compute(shard, (_, before) -> failed(reason, before));
+  }
+
+  @Nullable RuntimeException anyFailure() {
+    return failures.values().stream().findFirst().map(OpenFailure::reason).orElse(null);
+  }
+
+  boolean delays(int shard, long nowNanos) {
+    OpenFailure failure = failures.get(shard);
+    return failure != null && failure.untilNanos() - nowNanos > 0;
+  }
+
+  boolean delaysAny(long nowNanos) {
+    return failures.keySet().stream().anyMatch(shard -> delays(shard, nowNanos));
+  }
+
+  /**
+   * Returns the shard's failure record after one more failed open. Each failure doubles the time
+   * before this server tries the shard again, so that other servers can acquire it.
+   */
+  private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
+    int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
+    int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);
+    return new OpenFailure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
+  }
+}
