@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.ToldReaders;
@@ -54,6 +55,11 @@ record ArchivedMaintenance(
         .findFirst()
         .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.detail(), it.remedy()))
         .orElse(local);
+  }
+
+  @Override
+  public Optional<SchemaChange> pendingSchemaChange() {
+    return engine.pendingSchemaChange();
   }
 
   @Override

@@ -77,6 +77,14 @@ public interface Maintenance {
   StorageHealth health();
 
   /**
+   * Returns the statements that the database's administrator should run, if there are any. Answers
+   * from memory.
+   */
+  default Optional<SchemaChange> pendingSchemaChange() {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the log in which the engine records its slow operations, for the metric of slow sends.
    * The broker calls this method once, and adds the JVM's pauses to the log.
    *

@@ -28,6 +28,7 @@ import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.jdbc.buckets.BucketLimits;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.IndexUpgrader;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.PoolerCheck;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
@@ -38,6 +39,7 @@ import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
 import io.escrowmq.storage.jdbc.intake.IntakeRows;
 import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
 import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
+import io.escrowmq.storage.jdbc.writing.ExpiredRowCleaner;
 import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
 import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
@@ -106,17 +108,20 @@ final class JdbcEngine implements AutoCloseable {
             session.counters().storeMs,
             tables(readerPool, cache),
             batch -> write(batch, settings.durability()));
+    IndexUpgrader indexUpgrader = new IndexUpgrader(readerPool, time);
     JdbcRetentionTask retentionTask =
         new JdbcRetentionTask(
             readerPool,
             jobs,
             tables(readerPool, cache),
-            new RetentionDeleter(cache, settings.decisionRetention()),
+            new RetentionDeleter(cache, settings.decisionRetention(), options.groupBytes()),
             healthTracker,
-            clock);
+            clock,
+            new ExpiredRowCleaner(readerPool, cache.bucketRegistry(), indexUpgrader));
     StallLog stalls = new StallLog(time::nanos);
     this.maintenance =
-        new JdbcMaintenance(readerPool, cache, jobs, healthTracker, retentionTask, stalls);
+        new JdbcMaintenance(
+            readerPool, cache, jobs, healthTracker, retentionTask, indexUpgrader, stalls);
     GroupCommitWriter.WriterDependencies writerContext =
         new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, stalls, time);
     GroupCommitWriter work =
@@ -233,6 +238,7 @@ final class JdbcEngine implements AutoCloseable {
     if (first) {
       ownership.rewindDetector().save();
       maintenanceExecutor.shutdownNow();
+      maintenance.indexUpgrader().close();
       watchdog.close();
       receiptDispatcher.close();
       healthTracker.close();
@@ -248,6 +254,7 @@ final class JdbcEngine implements AutoCloseable {
 
   private void start(long retentionIntervalMs) {
     writer.start();
+    maintenance.indexUpgrader().start();
     watchdog.start();
     var _ =
         maintenanceExecutor.scheduleWithFixedDelay(

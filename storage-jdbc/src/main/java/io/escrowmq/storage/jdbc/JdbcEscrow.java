@@ -15,6 +15,7 @@ import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,14 +26,16 @@ import org.jdbi.v3.core.statement.StatementContext;
 /** Reads held messages. All reads except the counts go to the database. */
 record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
 
+  // Each "between" with equal bounds keeps its column in the order, which then only one index has.
   private static final String GET =
       """
       select %s, hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id
-      from mq_hold where hold_id = :id\
+      from mq_hold where hold_id between :id and :id order by hold_id fetch first 1 rows only\
       """
           .formatted(MessageRowMapper.COLUMNS);
 
-  private static final String IS_HELD = "select 1 from mq_hold where hold_id = :id";
+  private static final String IS_HELD =
+      "select 1 from mq_hold where hold_id between :id and :id order by hold_id fetch first 1 rows only";
 
   private static final String DECISION =
       "select state, queue_offset, position, decided_ms from mq_decision where hold_id = :id";
@@ -44,33 +47,32 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
       order by wake_at_ms, hold_id fetch first :limit rows only\
       """;
 
-  private static final String DUE_AFTER =
+  private static final String DUE_AT =
       """
       select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold
-      where kind = :kind and wake_at_ms < :beforeMs and wake_at_ms >= :afterMs
-        and (wake_at_ms > :afterMs or (wake_at_ms = :afterMs and hold_id > :afterId))
+      where kind = :kind and wake_at_ms between :afterMs and :afterMs and hold_id > :afterId
       order by wake_at_ms, hold_id fetch first :limit rows only\
       """;
 
   private static final String SCAN =
       """
       select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold
-      where kind = :kind and hold_id <above> :from
-      order by hold_id fetch first :limit rows only\
+      where kind between :kind and :kind and hold_id <above> :from
+      order by kind, hold_id fetch first :limit rows only\
       """;
 
   private static final String LAST_SCANNED =
       """
-      select hold_id from mq_hold where kind = :kind and hold_id <above> :from
-      order by hold_id offset :skipped rows fetch first 1 rows only\
+      select hold_id from mq_hold where kind between :kind and :kind and hold_id <above> :from
+      order by kind, hold_id offset :skipped rows fetch first 1 rows only\
       """;
 
   private static final String WITH_KEY =
       """
       select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, message_keys from mq_hold
-      where kind = :kind and hold_id <above> :from and hold_id <= :last
+      where kind between :kind and :kind and hold_id <above> :from and hold_id <= :last
         and message_keys like :pattern escape '!'
-      order by hold_id\
+      order by kind, hold_id\
       """;
 
   private static final String DECIDED =
@@ -124,16 +126,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
     DueTimeLowerBounds.DueScan dueScan = lowerBound.begin();
     long firstMs = Long.MIN_VALUE;
     try {
-      List<HoldEntry> found =
-          readers.read(handle ->
-              handle
-                  .createQuery(DUE)
-                  .bind("kind", kind.code())
-                  .bind("fromMs", dueScan.fromMs())
-                  .bind("beforeMs", beforeMs)
-                  .bind("limit", limit)
-                  .map(this::entry)
-                  .list());
+      List<HoldEntry> found = dueBetween(kind, dueScan.fromMs(), beforeMs, limit);
       firstMs = found.isEmpty() ? beforeMs : found.getFirst().wakeAtMs();
       return found;
     } finally {
@@ -141,17 +134,42 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
     }
   }
 
-  private List<HoldEntry> dueAfter(HoldKind kind, HoldEntry after, long beforeMs, int limit) {
+  private List<HoldEntry> dueBetween(HoldKind kind, long fromMs, long beforeMs, int limit) {
     return readers.read(handle ->
         handle
-            .createQuery(DUE_AFTER)
+            .createQuery(DUE)
             .bind("kind", kind.code())
+            .bind("fromMs", fromMs)
             .bind("beforeMs", beforeMs)
-            .bind("afterMs", after.wakeAtMs())
-            .bind("afterId", after.id())
             .bind("limit", limit)
             .map(this::entry)
             .list());
+  }
+
+  /**
+   * Uses two queries, so that each is one range of the index on every database. PostgreSQL cannot
+   * start a scan at a condition with {@code or}, and MySQL cannot at a comparison of rows.
+   */
+  private List<HoldEntry> dueAfter(HoldKind kind, HoldEntry after, long beforeMs, int limit) {
+    readers.checkOpen();
+    if (after.wakeAtMs() >= beforeMs) {
+      return List.of();
+    }
+    List<HoldEntry> found =
+        new ArrayList<>(
+            readers.read(handle ->
+                handle
+                    .createQuery(DUE_AT)
+                    .bind("kind", kind.code())
+                    .bind("afterMs", after.wakeAtMs())
+                    .bind("afterId", after.id())
+                    .bind("limit", limit)
+                    .map(this::entry)
+                    .list()));
+    if (found.size() < limit) {
+      found.addAll(dueBetween(kind, after.wakeAtMs() + 1, beforeMs, limit - found.size()));
+    }
+    return found;
   }
 
   @Override

@@ -8,9 +8,11 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.stalls.StallLog;
+import io.escrowmq.storage.jdbc.database.IndexUpgrader;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
@@ -27,6 +29,7 @@ record JdbcMaintenance(
     JobQueue jobs,
     StoreHealthTracker healthTracker,
     JdbcRetentionTask jdbcRetentionTask,
+    IndexUpgrader indexUpgrader,
     StallLog stallLog)
     implements Maintenance {
 
@@ -89,7 +92,15 @@ record JdbcMaintenance(
     Map<String, Long> statistics =
         StoreStatistics.of(healthTracker.counters(), cache.queueHeadCache(), cache.tail(), jobs);
     statistics.put("buckets", (long) cache.bucketRegistry().all().size());
+    statistics.put(
+        SchemaChange.STATISTIC,
+        (long) pendingSchemaChange().map(change -> change.statements().size()).orElse(0));
     return statistics;
+  }
+
+  @Override
+  public Optional<SchemaChange> pendingSchemaChange() {
+    return indexUpgrader.pendingChange();
   }
 
   @Override

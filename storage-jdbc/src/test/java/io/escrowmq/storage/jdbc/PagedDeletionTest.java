@@ -2,24 +2,34 @@ package io.escrowmq.storage.jdbc;
 
 import static io.escrowmq.storage.jdbc.H2Store.append;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No transaction of the writer deletes more than a page of a table. */
+/** No transaction of retention exceeds a page of rows or the limit of bytes. */
 final class PagedDeletionTest {
 
   private static final QueueId ORDERS = new QueueId("orders", 0);
-  private static final int PAGE = 2_000;
 
   private H2Store store;
 
@@ -42,7 +52,7 @@ final class PagedDeletionTest {
       }
       H2Store.write(storage, WriteBatch.of(new Mutation.Trim(ORDERS, 4_500)));
 
-      assertThat(store.number("select count(*) from mq_message")).isEqualTo(4_500 - PAGE);
+      assertThat(store.number("select count(*) from mq_message")).isEqualTo(4_500);
     }
     try (Storage storage = store.open()) {
       assertThat(storage.log().bounds(ORDERS)).isEqualTo(new QueueBounds(4_500, 4_500));
@@ -76,8 +86,50 @@ final class PagedDeletionTest {
 
       assertThat(store.number("select count(*) from mq_message_key")).isEqualTo(keys);
       assertThat(store.number("select count(*) from mq_decision")).isEqualTo(1);
-      // Three pages of each table, and the row of the retention clock.
-      assertThat(store.number("select max(group_no) from mq_group") - groups).isEqualTo(7);
+      // The writer commits only the row of the retention clock.
+      assertThat(store.number("select max(group_no) from mq_group") - groups).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void largeMessagesGoInTransactionsOfAtMostGroupBytes() throws SQLException {
+    Map<String, String> options = new HashMap<>(store.settings.options());
+    options.put("group-bytes", "25000");
+    StorageSettings settings =
+        store
+            .settings
+            .withOptions(options)
+            .withRetention(new RetentionPolicy(Duration.ofDays(1), 1));
+    try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
+      for (int i = 0; i < 10; i++) {
+        H2Store.write(
+            storage,
+            WriteBatch.of(new Mutation.Append(ORDERS, SampleMessages.sized(ORDERS, 10_000))));
+      }
+      H2Store.write(storage, WriteBatch.of(new Mutation.Trim(ORDERS, 5)));
+
+      storage.maintenance().retain();
+
+      assertThat(store.number("select count(*) from mq_message")).isZero();
+      assertThat(
+              store.number(
+                  "select max(a.visible_bytes - b.visible_bytes) from mq_group a join mq_group b on b.group_no = a.group_no + 1"))
+          .isBetween(20_000L, 25_000L);
+    }
+  }
+
+  @Test
+  void aFormerOwnerDeletesNoDecision() throws SQLException {
+    // The clock stands still, so the second run needs no commit, which would reveal the takeover.
+    StorageContext context = new StorageContext(new ManualTimeSource(), Disk.real());
+    try (Storage storage = new JdbcStorageProvider().open(store.settings, context)) {
+      storage.maintenance().retain();
+      store.execute("insert into mq_decision values (random_uuid(), 2, -1, -1, 1000)");
+      store.execute("update mq_group set epoch = epoch + 1");
+
+      assertThatThrownBy(storage.maintenance()::retain).isInstanceOf(StorageException.class);
+
+      assertThat(store.number("select count(*) from mq_decision")).isEqualTo(1);
     }
   }
 }

@@ -35,7 +35,8 @@ public record BucketSummary(
         readerPool.read(handle ->
             handle
                 .select(
-                    "select coalesce(min(position), 0), coalesce(max(position), -1) from %s"
+                    ("select coalesce((select position from %1$s order by position limit 1), 0),"
+                            + " coalesce((select position from %1$s order by position desc limit 1), -1)")
                         .formatted(bucket.messages()))
                 .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
                 .one());

@@ -24,6 +24,10 @@ public record BucketTables(Handle handle) {
   private static final String SET_AUTOVACUUM_LOCK_TIMEOUT =
       "select set_config('lock_timeout', least(setting::bigint + 2000, 10000)::text, true) from pg_settings where name = 'deadlock_timeout'";
 
+  private static final String DETACHED =
+      "select relname from pg_class where relname ~ '^mq_expired_message_(key_)*b[0-9]+$' and relkind = 'r'"
+          + " and relnamespace = (select relnamespace from pg_class where oid = 'mq_bucket'::regclass)";
+
   private static final String READ =
       "select bucket_no, first_position, end_position from mq_bucket order by bucket_no";
 
@@ -86,7 +90,7 @@ public record BucketTables(Handle handle) {
 
   /**
    * Cancels and disables the autovacuum of an expired bucket, which would otherwise hold its table
-   * lock for longer than {@link #drop} waits. May take seconds, but blocks neither reads nor
+   * lock for longer than {@link #detach} waits. May take seconds, but blocks neither reads nor
    * writes.
    */
   public void stopAutovacuum(JdbcBucket bucket) {
@@ -100,13 +104,39 @@ public record BucketTables(Handle handle) {
     }
   }
 
-  /** Drops a bucket in the open transaction. Waits briefly for sessions that read messages. */
-  public void drop(JdbcBucket bucket) {
+  /**
+   * Removes a bucket from the store in the open transaction. Waits briefly for sessions that read
+   * messages. The tables remain under other names, because deleting their files takes time in
+   * proportion to their size.
+   */
+  public void detach(JdbcBucket bucket) {
     setLockTimeout();
     // Lock the tables in the same order as lookups by key do, to avoid a deadlock.
     handle.execute("lock table only mq_message_key, only mq_message in access exclusive mode");
-    handle.execute("drop table %s, %s".formatted(bucket.keys(), bucket.messages()));
+    detach("mq_message_key", bucket.keys());
+    detach("mq_message", bucket.messages());
     handle.execute("delete from mq_bucket where bucket_no = ?", bucket.no());
+  }
+
+  private void detach(String table, String part) {
+    handle.execute("alter table %s detach partition %s".formatted(table, part));
+    handle.execute(
+        "alter table %s rename to %s".formatted(part, part.replace("mq_", "mq_expired_")));
+  }
+
+  /** Returns the tables that {@link #detach} has left. */
+  public List<String> detached() {
+    return handle.select(DETACHED).mapTo(String.class).list();
+  }
+
+  /** Empties the table first, because a view that depends on the table prevents the drop. */
+  public void dropDetached(String table) {
+    for (String command : List.of("truncate table ", "drop table ")) {
+      handle.useTransaction(_ -> {
+        setLockTimeout();
+        handle.execute(command + table);
+      });
+    }
   }
 
   private void setLockTimeout() {

@@ -23,8 +23,9 @@ record H2Dialect() implements SqlDialect {
   }
 
   @Override
-  public String deleteAtMost(int rows, String table, String key, String condition) {
-    return "delete from " + table + " where " + condition + " fetch first " + rows + " rows only";
+  public String deleteRange(String table, String key, String column, int rows) {
+    return "delete from %s where %s between :first and :last fetch first %s rows only"
+        .formatted(table, column, rows);
   }
 
   @Override

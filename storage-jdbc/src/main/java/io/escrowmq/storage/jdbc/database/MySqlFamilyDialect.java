@@ -140,8 +140,9 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   }
 
   @Override
-  public String deleteAtMost(int rows, String table, String key, String condition) {
-    return "delete from " + table + " where " + condition + " limit " + rows;
+  public String deleteRange(String table, String key, String column, int rows) {
+    return "delete from %1$s where %2$s between :first and :last order by %2$s limit %3$s"
+        .formatted(table, column, rows);
   }
 
   @Override

@@ -37,6 +37,8 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
           BulkStatement.RELEASE
               .fromArrays()
               .replace(BulkStatement.EACH_HOLD, "join mq_hold h on h.hold_id = a3"),
+          BulkStatement.TRIM_QUEUE,
+          "update mq_queue set min_offset = a0, next_if_empty = a1 from %s where queue_id = a2",
           BulkStatement.RESCHEDULE,
           "update mq_hold set kind = a0, wake_at_ms = a1, attributes = a2 from %s where hold_id = a3",
           BulkStatement.DELETE_HOLD,

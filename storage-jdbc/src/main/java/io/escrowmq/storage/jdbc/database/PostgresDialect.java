@@ -73,11 +73,32 @@ record PostgresDialect() implements SqlDialect {
    * Forces index access, for which every query here is designed. The planner would choose otherwise
    * for a table with few live rows, such as the table of holds, and for a new partition: it would
    * join by scanning the whole table, including all dead rows that an old snapshot retains.
+   *
+   * <p>Without sorts, a query's {@code order by} determines its index. With the statistics of an
+   * empty table, the planner would otherwise also scan a whole index that merely contains the
+   * column. An equality removes its column from the order, so such queries use {@code between} with
+   * equal bounds.
+   *
+   * <p>JIT compilation is off, because the cost penalty of a disabled plan type triggers it.
    */
   @Override
   public void prepare(Handle handle) {
     handle.execute(
-        "set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off");
+        "set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off;"
+            + " set enable_sort = off; set enable_incremental_sort = off; set jit = off");
+  }
+
+  /** Avoids {@code max}, which may read the whole index if the statistics show few rows. */
+  @Override
+  public String nextGroupNumber() {
+    return "select group_no + 1 as next_no from mq_group order by group_no desc limit 1";
+  }
+
+  @Override
+  public String deleteRange(String table, String key, String column, int rows) {
+    return ("delete from %1$s where ctid = any(array(select ctid from %1$s"
+            + " where %2$s between :first and :last order by %2$s limit %3$s))")
+        .formatted(table, column, rows);
   }
 
   @Override

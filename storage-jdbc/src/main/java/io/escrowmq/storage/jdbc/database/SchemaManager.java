@@ -66,7 +66,7 @@ public final class SchemaManager {
       throw new IllegalArgumentException(
           "no tables for " + vendor + "; there are scripts for " + VENDORS);
     }
-    return part(STORE, vendor);
+    return PostgresIndexes.replaceIn(part(STORE, vendor));
   }
 
   /**
@@ -136,10 +136,19 @@ public final class SchemaManager {
               + connectionFactory.dialect().vendor()
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
+    createOrUpgrade(handle, found);
+  }
+
+  private void createOrUpgrade(Handle handle, int found) {
     if (connectionFactory.dialect().locks().isPresent()) {
       migrate(found);
     } else {
       runScript(handle);
+    }
+    if (found == NONE
+        && tableSet.equals(STORE)
+        && connectionFactory.dialect() instanceof PostgresDialect) {
+      PostgresIndexes.replaceOnEmptyTables(handle);
     }
   }
 

@@ -47,13 +47,15 @@ public sealed interface SqlDialect
   }
 
   /**
-   * Returns a statement that deletes at most {@code rows} of the rows that meet the condition.
+   * Returns a statement that deletes at most {@code rows} rows whose indexed column is between the
+   * parameters {@code first} and {@code last}. The table must not be partitioned.
    *
    * @param key the columns of the table's primary key
    */
-  default String deleteAtMost(int rows, String table, String key, String condition) {
-    return "delete from %1$s where (%2$s) in (select %2$s from %1$s where %3$s fetch first %4$s rows only)"
-        .formatted(table, key, condition, rows);
+  default String deleteRange(String table, String key, String column, int rows) {
+    return ("delete from %1$s where %3$s between :first and :last and (%2$s) in (select %2$s from %1$s"
+            + " where %3$s between :first and :last fetch first %4$s rows only)")
+        .formatted(table, key, column, rows);
   }
 
   /**

@@ -101,11 +101,13 @@ public final class IntakeRows {
     // Resets the watermark, because another database server may have replaced the previous one.
     lowWatermark.reset();
     try {
+      // The first lookup of a table's name needs a pooled connection, which may be the only one.
+      String state = table("_state");
       State found =
           readerPool
               .read(handle ->
                   handle
-                      .select("select version, source, store from " + table("_state"))
+                      .select("select version, source, store from " + state)
                       .map((row, _) -> new State(row.getInt(1), row.getLong(2), row.getString(3)))
                       .findFirst())
               .orElseThrow();

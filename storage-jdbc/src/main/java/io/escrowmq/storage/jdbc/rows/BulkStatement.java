@@ -22,6 +22,10 @@ public record BulkStatement(
 
   private static final String INSERT_INTO = "insert into ";
 
+  /** Finds the hold {@code a3} through the primary key, the only index with this order. */
+  private static final String HOLD_BY_KEY =
+      " from mq_hold where hold_id between a3 and a3 order by hold_id limit 1";
+
   public static final BulkStatement INSERT_QUEUE =
       insert(
           "mq_queue",
@@ -31,7 +35,8 @@ public record BulkStatement(
   public static final BulkStatement TRIM_QUEUE =
       new BulkStatement(
           "update mq_queue set min_offset = ?, next_if_empty = ? where queue_id = ?",
-          "update mq_queue q set min_offset = a0, next_if_empty = a1 from %s where q.queue_id = a2",
+          "update mq_queue q set min_offset = a0, next_if_empty = a1 from (select l.place, v.* from %s cross join lateral"
+              + " (select ctid as place from mq_queue where queue_id = a2 offset 0) l) as w where q.ctid = w.place",
           Optional.empty(),
           List.of(ColumnType.LONG, ColumnType.LONG, ColumnType.INT));
 
@@ -45,8 +50,7 @@ public record BulkStatement(
    * The join with which {@link #RELEASE} finds holds through the index, regardless of the planner's
    * estimates. Not valid in MariaDB.
    */
-  public static final String EACH_HOLD =
-      "cross join lateral (select * from mq_hold where hold_id = a3 offset 0) h";
+  public static final String EACH_HOLD = "cross join lateral (select *" + HOLD_BY_KEY + ") h";
 
   /**
    * Copies a held message from {@code mq_hold} to {@code mq_message} within the database.
@@ -85,8 +89,9 @@ public record BulkStatement(
       new BulkStatement(
           "update mq_hold set kind = ?, wake_at_ms = ?, attributes = ? where hold_id = ?",
           "update mq_hold h set kind = a0, wake_at_ms = a1, attributes = a2 from (select l.place,"
-              + " v.* from %s cross join lateral (select ctid as place from mq_hold where hold_id = a3"
-              + " offset 0) l) as w where h.ctid = w.place",
+              + " v.* from %s cross join lateral (select ctid as place"
+              + HOLD_BY_KEY
+              + ") l) as w where h.ctid = w.place",
           Optional.empty(),
           List.of(ColumnType.INT, ColumnType.LONG, ColumnType.BYTES, ColumnType.UUID));
 
@@ -155,7 +160,15 @@ public record BulkStatement(
   private static BulkStatement delete(String table, String column, ColumnType type) {
     return new BulkStatement(
         "delete from " + table + " where " + column + " = ?",
-        "delete from " + table + " where " + column + " = any(array(select a0 from %s))",
+        "delete from "
+            + table
+            + " where ctid = any(array(select ctid from "
+            + table
+            + " where "
+            + column
+            + " = any(array(select a0 from %s)) order by "
+            + column
+            + "))",
         Optional.empty(),
         List.of(type));
   }

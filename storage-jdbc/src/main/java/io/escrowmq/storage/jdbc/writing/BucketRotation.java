@@ -77,8 +77,11 @@ final class BucketRotation {
   private void loadActive(Handle handle, JdbcBucket bucket) {
     active = bucket;
     activeBytes = tables.bytes(bucket);
-    oldestMs = storeMs(handle, bucket, "asc");
-    newestMs = storeMs(handle, bucket, "desc");
+    // A bucket that is never replaced can begin with any number of deleted rows.
+    if (allowed) {
+      oldestMs = storeMs(handle, bucket, "asc");
+      newestMs = storeMs(handle, bucket, "desc");
+    }
   }
 
   private static long storeMs(Handle handle, JdbcBucket bucket, String order) {

@@ -22,14 +22,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the changes of one group commit to the database, with one set-based statement per table.
  */
 record GroupFlusher(
-    Handle handle, StatementPipeline pipeline, BucketRegistry bucketRegistry, RowWriter rowWriter) {
+    StatementPipeline pipeline, BucketRegistry bucketRegistry, RowWriter rowWriter) {
   /**
    * Adds all changes to the pipeline, except the commit's row in {@code mq_group}. The caller must
    * flush the pipeline.
@@ -40,10 +39,6 @@ record GroupFlusher(
     writeMessages(overlay);
     writeIds(overlay);
     writeRows(overlay);
-    if (overlay.hasTrimmedQueue()) {
-      pipeline.flush();
-      trim(overlay);
-    }
   }
 
   /**
@@ -151,7 +146,8 @@ record GroupFlusher(
     pipeline.add(BulkStatement.DELETE_HOLD, gone);
     pipeline.add(BulkStatement.RESCHEDULE, changed);
     pipeline.add(BulkStatement.INSERT_HOLD, fresh);
-    pipeline.add(BulkStatement.DELETE_DECISION, replaced);
+    // Only an expired decision is replaced, and retention may be deleting it concurrently.
+    pipeline.add(BulkStatement.DELETE_DECISION, replaced, StatementPipeline.ANY_COUNT);
     pipeline.add(BulkStatement.INSERT_DECISION, decided);
   }
 
@@ -204,20 +200,6 @@ record GroupFlusher(
     });
     rowWriter.delete(deleted, StatementPipeline.ANY_COUNT);
     rowWriter.put(put);
-  }
-
-  /**
-   * Deletes up to {@code RetentionDeleter.PAGE} of the messages that this group has trimmed.
-   * Retention later deletes the remaining messages, and the key index rows.
-   */
-  private void trim(GroupOverlay overlay) {
-    long room = RetentionDeleter.PAGE;
-    for (Head head : overlay.heads.values()) {
-      if (head.isTrimmed() && room > 0) {
-        room -=
-            TrimmedMessages.deletePage(handle, overlay.counters, head.id, 0, head.min, room).rows();
-      }
-    }
   }
 
   private static @Nullable Object[] values(@Nullable Object... values) {

@@ -38,7 +38,7 @@ record GroupPrefetcher(
 
   private static final String HOLDS =
       "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, size_bytes, properties"
-          + " from mq_hold where <oneOf>";
+          + " from mq_hold where <oneOf> order by hold_id";
   private static final String DECISIONS =
       "select hold_id, state, queue_offset, position, decided_ms from mq_decision where <oneOf>";
   private static final String ROW_COLUMNS =

@@ -18,8 +18,8 @@ final class IntakeRowDeleter {
    */
   static void delete(Handle handle, String table, MovedRows rows) throws SQLException {
     String sql =
-        ("with free as (select id from %1$s where id = any(?) and enqueued_at_ms <= ? for update"
-                + " skip locked) delete from %1$s as taken using free where taken.id = free.id")
+        ("delete from %1$s where id = any(array(select id from %1$s where id = any(?)"
+                + " and enqueued_at_ms <= ? for update skip locked))")
             .formatted(table);
     int deleted = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
     int expected = rows.ids().size();

@@ -14,10 +14,15 @@ import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.writing.RetentionScanner.Candidate;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs retention: first drops whole buckets, then deletes individual messages, then their index
- * rows and the expired decisions. Buckets are examined on the caller's thread, so that the writer
- * only has to drop them. Thread-safe.
+ * rows and the expired decisions. Every search runs on the caller's thread, and the writer gets
+ * only the changes of queues and counters. Thread-safe.
  */
 public final class JdbcRetentionTask {
 
@@ -48,7 +53,10 @@ public final class JdbcRetentionTask {
   private final RetentionDeleter retentionDeleter;
   private final StoreHealthTracker healthTracker;
   private final RetentionClock clock;
+  private final RetentionScanner scanner;
+  private final ExpiredRowCleaner cleaner;
   private final ToldReaders queueReaders = new ToldReaders();
+  private final Set<String> undroppedTables = new HashSet<>();
   private @Nullable BucketSummary counted;
   private @Nullable JdbcBucket lastWarnedBucket;
 
@@ -58,7 +66,8 @@ public final class JdbcRetentionTask {
       Tables tables,
       RetentionDeleter retentionDeleter,
       StoreHealthTracker healthTracker,
-      RetentionClock clock) {
+      RetentionClock clock,
+      ExpiredRowCleaner cleaner) {
     this.readerPool = readerPool;
     this.jobs = jobs;
     this.tables = tables;
@@ -66,6 +75,8 @@ public final class JdbcRetentionTask {
     this.retentionDeleter = retentionDeleter;
     this.healthTracker = healthTracker;
     this.clock = clock;
+    this.cleaner = cleaner;
+    this.scanner = new RetentionScanner(readerPool, retentionDeleter.queueHeadCache());
     // Marks old decisions as expired right away, because decisions that expired before a restart
     // may still be in the database.
     RetentionDeleter.RetentionCutoffs _ = retentionDeleter.cutoffs(clock);
@@ -83,43 +94,84 @@ public final class JdbcRetentionTask {
   public synchronized void retain() {
     clock.persist();
     RetentionDeleter.RetentionCutoffs cutoffs = retentionDeleter.cutoffs(clock);
+    GroupLog.Newest owner = newestOwnCommit();
     // Delete trimmed messages first, so that they do not count against the size limit.
-    for (int queueId : readerPool.read(TrimmedMessages::queues)) {
-      runPages(retentionDeleter.trimmedMessages(queueId));
-    }
+    deleteTrimmed();
     boolean more = true;
     while (more) {
-      more = dropOldest(cutoffs);
+      more = detachOldest(cutoffs);
     }
+    dropDetached();
     more = true;
     while (more) {
-      more = deleteMessagePage(cutoffs);
+      more = deleteExpiredPage(cutoffs);
     }
-    runPages(retentionDeleter::deleteKeys);
-    runPages(session -> retentionDeleter.deleteDecisions(session, cutoffs));
     queueReaders.forgotten(retentionDeleter.takeDeletedRanges());
+    cleaner.clean(owner, cutoffs.decisionsMs(), scanner.oldestPosition());
   }
 
-  /**
-   * Deletes one page of expired messages, and returns true if there may be more. Planning and
-   * deleting are separate writer jobs, because the broker is asked in between which messages its
-   * consumers still need, and may write to the store while it answers.
-   */
-  private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
-    Map<Integer, Long> planned = new HashMap<>();
+  /** Fails unless the writer has a session, and so has resolved all earlier deletions. */
+  private GroupLog.Newest newestOwnCommit() {
+    CompletableFuture<GroupLog.Newest> newest = new CompletableFuture<>();
     MaintenanceJob.run(
         jobs,
         session -> {
-          planned.putAll(retentionDeleter.planPage(session, cutoffs));
+          newest.complete(new GroupLog.Newest(session.epoch(), session.counters()));
           return false;
         });
-    if (planned.isEmpty()) {
+    return newest.join();
+  }
+
+  /** Deletes the rows that trims have made unreadable. Several queues share a page. */
+  private void deleteTrimmed() {
+    List<Candidate> page = new ArrayList<>();
+    for (int queueId : scanner.trimmedQueues()) {
+      page.addAll(scanner.trimmed(queueId, RetentionDeleter.PAGE - page.size()));
+      while (page.size() == RetentionDeleter.PAGE) {
+        delete(page);
+        page = new ArrayList<>(scanner.trimmed(queueId, RetentionDeleter.PAGE));
+      }
+    }
+    delete(page);
+  }
+
+  /** Deletes one page of expired messages, and returns true if there may be more. */
+  private boolean deleteExpiredPage(RetentionDeleter.RetentionCutoffs cutoffs) {
+    if (expired(cutoffs, 1).isEmpty()) {
       return false;
     }
-    Map<Integer, Long> permitted = deletableBelow(planned);
-    return MaintenanceJob.run(
-            jobs, session -> retentionDeleter.deleteMessages(session, cutoffs, permitted))
-        && permitted.equals(planned);
+    List<Candidate> expired = expired(cutoffs, RetentionDeleter.PAGE);
+    Map<Integer, Long> permitted = deletableBelow(RetentionDeleter.endOffsets(expired));
+    List<Candidate> page =
+        expired.stream()
+            .takeWhile(it -> it.offset() < permitted.getOrDefault(it.queueId(), 0L))
+            .toList();
+    delete(page);
+    return !page.isEmpty() && page.size() == expired.size();
+  }
+
+  /** Returns the oldest messages that are too old, or that exceed the size limit. */
+  private List<Candidate> expired(RetentionDeleter.RetentionCutoffs cutoffs, int limit) {
+    StoreCounters counters = healthTracker.counters();
+    // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
+    boolean whole =
+        bucketRegistry.changeable()
+            && bucketRegistry.oldestSealed(counters.lastPosition).isPresent();
+    long oldMs = whole ? cutoffs.overdueMs() : cutoffs.messagesMs();
+    long maxBytes =
+        whole
+            ? bucketRegistry.limits().overdueBytes()
+            : bucketRegistry.limits().policy().maxBytes();
+    long bytes = counters.visibleBytes;
+    List<Candidate> expired = new ArrayList<>();
+    for (Candidate message : scanner.oldest(counters.lastPosition, limit)) {
+      if (message.storeMs() >= oldMs && bytes <= maxBytes) {
+        break;
+      }
+      bytes -= message.sizeBytes();
+      expired.add(message);
+    }
+    return expired;
   }
 
   private Map<Integer, Long> deletableBelow(Map<Integer, Long> planned) {
@@ -127,18 +179,49 @@ public final class JdbcRetentionTask {
     return retentionDeleter.limit(planned, ends -> queueReaders.deletableBelow(ends, tables));
   }
 
-  /** Runs one job for each page, so that the writer can commit sends in between. */
-  private void runPages(MaintenanceJob.Work page) {
-    boolean more = true;
-    while (more) {
-      more = MaintenanceJob.run(jobs, page);
+  /** Uses several jobs for large messages, so that the writer can commit sends in between. */
+  private void delete(List<Candidate> page) {
+    List<Candidate> left = new ArrayList<>(page);
+    while (!left.isEmpty()) {
+      long submittedBytes = healthTracker.counters().visibleBytes;
+      MaintenanceJob.run(
+          jobs,
+          session -> {
+            retentionDeleter.deleteMessages(session, left, submittedBytes);
+            return false;
+          });
+    }
+    scanner.deleted(page);
+  }
+
+  /** Drops the tables of detached buckets, including those that a killed server has left. */
+  private void dropDetached() {
+    if (bucketRegistry.all().isEmpty() || !bucketRegistry.changeable()) {
+      return;
+    }
+    for (String table : readerPool.read(handle -> new BucketTables(handle).detached())) {
+      try {
+        readerPool.write(handle -> {
+          new BucketTables(handle).dropDetached(table);
+          return true;
+        });
+        undroppedTables.remove(table);
+      } catch (StorageException.Unavailable e) {
+        if (undroppedTables.add(table)) {
+          LOG.warn(
+              "table {} is past the retention but cannot be dropped; every retention run retries the drop: {}",
+              table,
+              e.getMessage());
+        }
+      }
     }
   }
 
   /**
-   * Drops the oldest bucket if it has expired. Returns true if the next bucket should be examined.
+   * Detaches the oldest bucket if it has expired. Returns true if the next bucket should be
+   * examined.
    */
-  private boolean dropOldest(RetentionDeleter.RetentionCutoffs cutoffs) {
+  private boolean detachOldest(RetentionDeleter.RetentionCutoffs cutoffs) {
     StoreCounters counters = healthTracker.counters();
     Optional<JdbcBucket> oldest = bucketRegistry.oldestSealed(counters.lastPosition);
     if (oldest.isEmpty()
@@ -155,7 +238,7 @@ public final class JdbcRetentionTask {
     MaintenanceJob.run(
         jobs,
         session -> {
-          refusal.set(retentionDeleter.drop(session, summary));
+          refusal.set(retentionDeleter.detach(session, summary));
           return false;
         });
     refusal.get().ifPresent(reason -> warnNotDropped(summary.bucket(), reason));

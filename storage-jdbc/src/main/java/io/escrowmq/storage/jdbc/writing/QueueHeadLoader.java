@@ -21,7 +21,7 @@ public final class QueueHeadLoader {
    */
   private static final String ALL =
       "select q.queue_id, q.topic, q.queue_no, q.min_offset, coalesce((select"
-          + " m.queue_offset + 1 from mq_message m where m.queue_id = q.queue_id order by"
+          + " m.queue_offset + 1 from mq_message m where m.queue_id = q.queue_id and m.queue_offset >= q.min_offset order by"
           + " m.queue_offset desc fetch first 1 rows only), q.next_if_empty) as next_offset"
           + " from mq_queue q";
 
@@ -44,7 +44,7 @@ public final class QueueHeadLoader {
     snapshot.queueHeadCache().publish(read(handle, buckets));
   }
 
-  /** Reads all heads. A queue without messages has its next offset in its own row. */
+  /** Reads all heads. A queue without readable messages has its next offset in its own row. */
   static Map<QueueId, QueueHead> read(Handle handle, List<JdbcBucket> buckets) {
     QueueHeadLoader ends = new QueueHeadLoader(handle);
     if (buckets.isEmpty()) {
@@ -87,13 +87,14 @@ public final class QueueHeadLoader {
   }
 
   private List<Integer> searchIn(JdbcBucket bucket, List<Integer> queueIds) {
-    // One index lookup per queue.
+    // One index lookup per queue, which ends before the deleted rows.
     String select =
-        ("select q.queue_id, (select max(m.queue_offset) + 1 from %s m where m.queue_id ="
-                + " q.queue_id) from unnest(?) as q(queue_id)")
+        ("select q.queue_id, (select m.queue_offset + 1 from %s m where m.queue_id = q.queue_id and m.queue_offset >= q.min_offset"
+                + " order by m.queue_offset desc limit 1) from unnest(?, ?) as q(queue_id, min_offset)")
             .formatted(bucket.messages());
+    Object[] minimums = queueIds.stream().map(heads::get).map(QueueHead::min).toArray();
     return handle
-        .select(select, ColumnType.INT.array(queueIds.toArray()))
+        .select(select, ColumnType.INT.array(queueIds.toArray()), ColumnType.LONG.array(minimums))
         .reduceResultSet(
             new ArrayList<>(),
             (missing, row, _) -> {

@@ -15,7 +15,8 @@ import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import java.sql.ResultSet;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.writing.RetentionScanner.Candidate;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,19 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the oldest messages in the order in which they became visible, either by dropping their
- * bucket or one page per transaction. Then deletes the index rows of deleted messages, and expired
- * decisions, also in pages. Runs on the writer thread, between groups.
+ * The part of retention that runs on the writer thread, between groups: detaches a bucket, or
+ * deletes given messages. Searches for nothing, so the cost does not depend on the size of a table.
  */
 public final class RetentionDeleter {
 
@@ -51,13 +48,7 @@ public final class RetentionDeleter {
   private final Duration decisionRetention;
   private final QueueHeadCache queueHeadCache;
 
-  // The position up to which all messages have been deleted. Scans start after it, so that they
-  // skip deleted rows, which the database cannot remove while an old snapshot is open.
-  private long deletedUpToPosition = -1;
-  private final PagedRangeDeleter keys =
-      new PagedRangeDeleter("mq_message_key", "key_hash, position", "position");
-  private final PagedRangeDeleter expiredDecisions =
-      new PagedRangeDeleter("mq_decision", "hold_id", "decided_ms");
+  private final long maxTransactionBytes;
   private Map<QueueId, QueueBounds> deletedRanges = new HashMap<>();
 
   /**
@@ -66,13 +57,18 @@ public final class RetentionDeleter {
    */
   public record RetentionCutoffs(long messagesMs, long overdueMs, long decisionsMs) {}
 
-  /** Creates a deleter that removes decisions after the given retention. */
-  public RetentionDeleter(OwnerCache cache, Duration decisionRetention) {
+  /** Creates a deleter. Only a transaction with a single message exceeds the limit of bytes. */
+  public RetentionDeleter(OwnerCache cache, Duration decisionRetention, long maxTransactionBytes) {
+    this.maxTransactionBytes = maxTransactionBytes;
     this.policy = cache.bucketRegistry().limits().policy();
     this.bucketRegistry = cache.bucketRegistry();
     this.decisions = cache.decisions();
     this.decisionRetention = decisionRetention;
     this.queueHeadCache = cache.queueHeadCache();
+  }
+
+  QueueHeadCache queueHeadCache() {
+    return queueHeadCache;
   }
 
   BucketRegistry bucketRegistry() {
@@ -101,12 +97,11 @@ public final class RetentionDeleter {
   }
 
   /**
-   * Drops the oldest bucket with all its contents, unless its summary is out of date.
+   * Detaches the oldest bucket with all its contents, unless its summary is out of date.
    *
-   * @return the database's error if it refused the drop, because a session uses the bucket or an
-   *     object depends on the bucket
+   * @return the database's error if it refused, usually because a session uses the bucket
    */
-  Optional<SQLException> drop(WriterSession session, BucketSummary summary) throws SQLException {
+  Optional<SQLException> detach(WriterSession session, BucketSummary summary) throws SQLException {
     JdbcBucket bucket = summary.bucket();
     List<JdbcBucket> all = bucketRegistry.all();
     if (summary.deletions() != bucketRegistry.deletions()
@@ -121,7 +116,7 @@ public final class RetentionDeleter {
     Map<QueueId, QueueHead> raised = raise(session, summary.next());
     session.write(counters);
     try {
-      new BucketTables(session.handle()).drop(bucket);
+      new BucketTables(session.handle()).detach(bucket);
     } catch (JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;
@@ -132,18 +127,9 @@ public final class RetentionDeleter {
     session.commit(counters);
     bucketRegistry.publish(all.subList(1, all.size()), true);
     publish(raised);
-    deletedUpToPosition = Math.max(deletedUpToPosition, bucket.end() - 1);
-    keys.skipTo(bucket.end());
+
     LOG.info("dropped {} with {} messages", bucket.messages(), summary.messages());
     return Optional.empty();
-  }
-
-  /** Returns, by queue id, the exclusive end offsets of the next page of expired messages. */
-  Map<Integer, Long> planPage(WriterSession session, RetentionCutoffs cutoffs) throws SQLException {
-    Map<Integer, Long> planned = new HashMap<>();
-    long _ = oldest(session, cutoffs, session.counters().copy(), planned, _ -> Long.MAX_VALUE);
-    session.rollback();
-    return planned;
   }
 
   /**
@@ -165,104 +151,58 @@ public final class RetentionDeleter {
   }
 
   /**
-   * Deletes one page of messages below the permitted offsets, which are given by queue id. Returns
-   * true if there may be more.
+   * Deletes the first messages of the list, which must be the oldest of their queues, and removes
+   * them from the list. Commits further transactions only until the bytes that were appended while
+   * the job waited are freed, so that retention keeps up with a full job queue.
+   *
+   * @param submittedBytes the size of all messages when the job was submitted
    */
-  boolean deleteMessages(
-      WriterSession session, RetentionCutoffs cutoffs, Map<Integer, Long> permitted)
+  void deleteMessages(WriterSession session, List<Candidate> messages, long submittedBytes)
+      throws SQLException {
+    do {
+      int count = 1;
+      long bytes = messages.getFirst().sizeBytes();
+      while (count < messages.size()
+          && bytes + messages.get(count).sizeBytes() <= maxTransactionBytes) {
+        bytes += messages.get(count++).sizeBytes();
+      }
+      List<Candidate> part = messages.subList(0, count);
+      deleteInOneTransaction(session, part, bytes);
+      part.clear();
+    } while (!messages.isEmpty() && session.counters().visibleBytes >= submittedBytes);
+  }
+
+  private void deleteInOneTransaction(WriterSession session, List<Candidate> messages, long bytes)
       throws SQLException {
     StoreCounters counters = session.counters().copy();
-    Map<Integer, Long> minimums = new HashMap<>();
-    long cut = oldest(session, cutoffs, counters, minimums, id -> permitted.getOrDefault(id, 0L));
-    if (minimums.isEmpty()) {
-      session.rollback();
-      return false;
-    }
-    session
-        .handle()
-        .execute(
-            "delete from mq_message where position > ? and position <= ?",
-            deletedUpToPosition,
-            cut);
-    Map<QueueId, QueueHead> raised = raise(session, minimums);
+    counters.visibleMessages -= messages.size();
+    counters.visibleBytes -= bytes;
     session.write(counters);
+    Long[] positions = messages.stream().map(Candidate::position).sorted().toArray(Long[]::new);
+    // The range lets PostgreSQL skip the other partitions.
+    var delete =
+        session
+            .handle()
+            .createUpdate("delete from mq_message where position between ? and ? and <oneOf>")
+            .bind(0, positions[0])
+            .bind(1, positions[positions.length - 1]);
+    int deleted =
+        session.dialect().bindOneOf(delete, 2, "position", ColumnType.LONG, positions).execute();
+    if (deleted != positions.length) {
+      throw new StoreTakenOverException(
+          "retention expected to delete " + positions.length + " messages and deleted " + deleted);
+    }
+    Map<QueueId, QueueHead> raised = raise(session, endOffsets(messages));
     session.commit(counters);
     bucketRegistry.deleted();
     publish(raised);
-    deletedUpToPosition = cut;
-    return true;
   }
 
-  /**
-   * Returns a job that deletes one page of the rows that a trim has left in the queue, and reports
-   * whether there are more.
-   */
-  MaintenanceJob.Work trimmedMessages(int queueId) {
-    AtomicLong next = new AtomicLong();
-    return session -> {
-      long min =
-          queueHeadCache.name(queueId).map(queueHeadCache::bounds).orElse(QueueBounds.EMPTY).min();
-      StoreCounters counters = session.counters().copy();
-      TrimmedMessages.Page page =
-          TrimmedMessages.deletePage(session.handle(), counters, queueId, next.get(), min, PAGE);
-      session.write(counters);
-      session.commit(counters);
-      bucketRegistry.deleted();
-      next.set(page.next());
-      return page.next() < min;
-    };
-  }
-
-  /** Deletes one page of the index rows of deleted messages. Returns true if there may be more. */
-  boolean deleteKeys(WriterSession session) throws SQLException {
-    // The position of the oldest message or, if there is none, the position after the newest.
-    long oldest =
-        session
-            .handle()
-            .select(
-                "select coalesce(min(position), ?) from mq_message where position > ?",
-                session.counters().lastPosition + 1,
-                deletedUpToPosition)
-            .mapTo(long.class)
-            .one();
-    return keys.deletePage(session, oldest);
-  }
-
-  /** Deletes one page of expired decisions. Returns true if there may be more. */
-  boolean deleteDecisions(WriterSession session, RetentionCutoffs cutoffs) throws SQLException {
-    return expiredDecisions.deletePage(session, cutoffs.decisionsMs());
-  }
-
-  private long oldest(
-      WriterSession session,
-      RetentionCutoffs cutoffs,
-      StoreCounters counters,
-      Map<Integer, Long> minimums,
-      IntToLongFunction deletableBelow) {
-    // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
-    boolean whole =
-        bucketRegistry.changeable()
-            && bucketRegistry.oldestSealed(session.counters().lastPosition).isPresent();
-    long oldMs = whole ? cutoffs.overdueMs() : cutoffs.messagesMs();
-    long maxBytes = whole ? bucketRegistry.limits().overdueBytes() : policy.maxBytes();
-    String select =
-        "select queue_id, queue_offset, position, store_ms, size_bytes from mq_message"
-            + " where position > ? order by position fetch first ? rows only";
-    try (Query query = session.handle().select(select, deletedUpToPosition, PAGE)) {
-      return query.scanResultSet((result, _) -> {
-        ResultSet row = result.get();
-        long cut = -1;
-        while (row.next()
-            && row.getLong("queue_offset") < deletableBelow.applyAsLong(row.getInt("queue_id"))
-            && (row.getLong("store_ms") < oldMs || counters.visibleBytes > maxBytes)) {
-          cut = row.getLong("position");
-          counters.visibleMessages--;
-          counters.visibleBytes -= row.getInt("size_bytes");
-          minimums.put(row.getInt("queue_id"), row.getLong("queue_offset") + 1);
-        }
-        return cut;
-      });
-    }
+  /** Returns, by queue id, the offset after the last of the messages. */
+  static Map<Integer, Long> endOffsets(List<Candidate> messages) {
+    Map<Integer, Long> ends = new HashMap<>();
+    messages.forEach(message -> ends.put(message.queueId(), message.offset() + 1));
+    return ends;
   }
 
   private Map<QueueId, QueueHead> raise(WriterSession session, Map<Integer, Long> minimums)

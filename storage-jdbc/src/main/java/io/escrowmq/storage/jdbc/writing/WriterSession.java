@@ -266,13 +266,8 @@ public final class WriterSession {
       pipeline.add(relaxed.get(), StatementPipeline.ANY_COUNT);
     }
     GroupFlusher groupFlusher =
-        new GroupFlusher(
-            handle, pipeline, bucketRegistry, new RowWriter(pipeline, dialect, deletedRows));
-    if (overlay.hasTrimmedQueue()) {
-      // Deleting messages changes the counters, so they are written last.
-      groupFlusher.write(overlay);
-      write(overlay.counters);
-    } else if (together) {
+        new GroupFlusher(pipeline, bucketRegistry, new RowWriter(pipeline, dialect, deletedRows));
+    if (together) {
       overlay.counters.lastGroup++;
       groups.trim(overlay.counters);
       pipeline.add(groups.insertion(epoch(), overlay.counters), 1);
@@ -302,9 +297,6 @@ public final class WriterSession {
       dialect.ensureDurability(handle, preparedGroup.durable());
       counters = preparedGroup.overlay().counters;
       initial.rotation.written(preparedGroup.overlay());
-      if (preparedGroup.overlay().hasTrimmedQueue()) {
-        bucketRegistry.deleted();
-      }
     }
   }
 

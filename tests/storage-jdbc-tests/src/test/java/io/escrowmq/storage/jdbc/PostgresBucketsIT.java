@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -168,7 +169,6 @@ class PostgresBucketsIT {
   }
 
   @Test
-  @Tag("campaign")
   void aBucketThatSomethingDependsOnIsEmptiedAndNobodyElseSuffers() throws SQLException {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
     for (int i = 0; i < 20; i++) {
@@ -177,13 +177,15 @@ class PostgresBucketsIT {
     PostgresServer.execute(url(), "create view mine as select * from mq_message_b0");
     fixture.time().advance(MAX_AGE.plusMinutes(1));
     storage.maintenance().retain();
-    assertThat(storage.log().bounds(ORDERS).min()).isZero();
-    fixture.time().advance(MAX_AGE);
-    storage.maintenance().retain();
+    long kept =
+        Jdbi.create(url())
+            .withHandle(it -> it.select("select count(*) from mine").mapTo(long.class).one());
+    assertThat(kept).isZero();
+    assertThat(tables()).contains("mq_expired_message_b0");
     assertThat(storage.log().bounds(ORDERS)).isEqualTo(new QueueBounds(20, 20));
     PostgresServer.execute(url(), "drop view mine");
-    storage.maintenance().retain();
-    assertThat(tables()).doesNotContain("mq_message_b0");
+    fixture.reopen().maintenance().retain();
+    assertThat(tables()).doesNotContain("mq_message_b0", "mq_expired_message_b0");
     assertThatFiguresAreRight();
   }
 
@@ -390,7 +392,7 @@ class PostgresBucketsIT {
             statement.executeQuery(
                 "select relname from pg_class where relnamespace ="
                     + " current_schema()::regnamespace and relkind = 'r' and relname like"
-                    + " 'mq_message%' order by relname")) {
+                    + " 'mq%message%' order by relname")) {
       while (row.next()) {
         tables.add(row.getString(1));
       }

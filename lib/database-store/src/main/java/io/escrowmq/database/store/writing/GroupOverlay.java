@@ -146,11 +146,6 @@ public final class GroupOverlay {
     return head;
   }
 
-  /** Whether the group raises the minimum offset of a queue. */
-  public boolean hasTrimmedQueue() {
-    return heads.values().stream().anyMatch(Head::isTrimmed);
-  }
-
   /** Returns the heads of this group's queues after the group. */
   public Map<QueueId, QueueHead> headsAfter() {
     Map<QueueId, QueueHead> after = new HashMap<>();
