@@ -1,0 +1,39 @@
+package io.escrowmq.storage.jdbc.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Bounds the pages of each statement, and requires that the workloads omit no statement. */
+final class PostgresStatementCostIT extends StatementCostContract {
+  private static final Path ROOT = Path.of("../..");
+
+  @Override
+  MeteredDatabase startDatabase() throws IOException {
+    return new MeteredPostgres();
+  }
+
+  @Override
+  List<String> coverageFaults(Workload workload, Set<String> executed) throws IOException {
+    List<SourceStatement> statements = new ArrayList<>();
+    for (String folder : workload.sources()) {
+      statements.addAll(SourceStatement.findIn(ROOT.resolve(folder)));
+    }
+    assertThat(statements).as("the statements in %s", workload.sources()).isNotEmpty();
+    Set<String> listed = workload.notExercised().keySet();
+    List<String> faults = new ArrayList<>();
+    statements.stream()
+        .filter(statement -> executed.stream().noneMatch(statement::matches))
+        .filter(statement -> listed.stream().noneMatch(statement.toString()::startsWith))
+        .forEach(
+            statement -> faults.add("neither measured nor listed in notExercised(): " + statement));
+    listed.stream()
+        .filter(start -> statements.stream().noneMatch(it -> it.toString().startsWith(start)))
+        .forEach(start -> faults.add("listed in notExercised(), but not in the source: " + start));
+    return faults;
+  }
+}
