@@ -217,6 +217,14 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
           runbook: docs/operating/alerts.md#escrowmqdiskfilling
+      - alert: EscrowMQStoreIndexesOutdated
+        expr: escrowmq_storage_pending_schema_statements > 0
+        for: 60m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "the database of {{ $labels.instance }} needs new indexes"
+          runbook: docs/operating/alerts.md#escrowmqstoreindexesoutdated
       - alert: EscrowMQStoreRewound
         expr: escrowmq_broker_store_rewinds > 0
         for: 0m

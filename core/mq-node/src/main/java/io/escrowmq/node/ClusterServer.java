@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -386,6 +387,11 @@ public final class ClusterServer implements RunningServer {
     Map<String, ArchiveAdmin> all = new LinkedHashMap<>();
     localNodes().forEach(node -> all.putAll(node.archives()));
     return all;
+  }
+
+  @Override
+  public Optional<SchemaChange> pendingSchemaChange(String brokerName) {
+    return localNodes().flatMap(it -> it.pendingSchemaChange(brokerName).stream()).findAny();
   }
 
   @Override

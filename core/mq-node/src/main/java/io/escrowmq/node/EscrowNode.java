@@ -7,6 +7,7 @@ import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -175,6 +176,14 @@ public final class EscrowNode implements RunningServer {
   @Override
   public Set<Mishap> survives() {
     return storage.survives(settings.storage().durability());
+  }
+
+  @Override
+  public Optional<SchemaChange> pendingSchemaChange(String brokerName) {
+    return storage
+        .maintenance()
+        .pendingSchemaChange()
+        .filter(_ -> brokerName.equals(settings.broker().name()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.escrowmq.node;
 import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.Snapshots;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -43,6 +44,9 @@ public sealed interface RunningServer extends AutoCloseable permits EscrowNode, 
    * Returns the archives of the brokers on this server by broker name; empty without an archive.
    */
   Map<String, ArchiveAdmin> archives();
+
+  /** Returns the statements that the store of a broker on this server needs. Never blocks. */
+  Optional<SchemaChange> pendingSchemaChange(String brokerName);
 
   /**
    * Returns this server's encryption keys, and the keys that the store's users need. Blocks.

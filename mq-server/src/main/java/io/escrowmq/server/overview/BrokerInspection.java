@@ -3,7 +3,6 @@ package io.escrowmq.server.overview;
 import io.escrowmq.archive.ArchiveProblem;
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
-import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.streams.StreamApplicationSnapshot;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -104,20 +104,12 @@ public final class BrokerInspection {
     return inspection.overview(new Overview.Counts(transactions, groups, deadLetters, streams));
   }
 
-  /**
-   * Returns a copy of the overview with the findings about SQL jobs and log-in providers added,
-   * which the broker does not know.
-   */
-  public static Overview withServerFindings(
-      Overview overview,
-      BrokerServices broker,
-      JobSupervisor jobs,
-      LoginOutages logins,
-      long nowMs) {
+  /** Returns a copy of the overview with the findings that only the server knows. */
+  static Overview withServerFindings(
+      Overview overview, BrokerServices broker, long nowMs, Consumer<BrokerInspection> inspect) {
     BrokerInspection inspection = new BrokerInspection(broker, nowMs, Optional.empty());
     inspection.findings.addAll(overview.findings());
-    new JobInspection(inspection, nowMs).inspect(broker, jobs);
-    logins.outages().forEach(new AccessInspection(inspection)::outage);
+    inspect.accept(inspection);
     return inspection.overview(overview.counts());
   }
 

@@ -46,6 +46,11 @@ public record Finding(
     /** Messages are accepted, but the store is degraded. */
     STORE_DEGRADED(Severity.ACT),
     /**
+     * The store's database lacks indexes that the server cannot create. The text has the
+     * statements.
+     */
+    STORE_INDEXES_OUTDATED(Severity.LOOK),
+    /**
      * The store was restored or copied, and uploads nothing to the archive until an operator
      * confirms with {@code mq archive take} that the original store is gone.
      */

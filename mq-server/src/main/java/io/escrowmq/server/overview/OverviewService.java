@@ -51,6 +51,20 @@ public final class OverviewService {
             time.nowMs(),
             nameInCommands,
             archive == null ? List.of() : archive.problems());
-    return BrokerInspection.withServerFindings(overview, broker, jobs, logins, time.nowMs());
+    return BrokerInspection.withServerFindings(
+        overview, broker, time.nowMs(), it -> inspectServer(server, broker, it));
+  }
+
+  private void inspectServer(
+      RunningServer server, BrokerServices broker, BrokerInspection inspection) {
+    new JobInspection(inspection, time.nowMs()).inspect(broker, jobs);
+    logins.outages().forEach(new AccessInspection(inspection)::outage);
+    server
+        .pendingSchemaChange(broker.identity().name())
+        .ifPresent(change ->
+            inspection.add(
+                Finding.Code.STORE_INDEXES_OUTDATED,
+                change.describe(),
+                new DetailsLink("cluster", "status")));
   }
 }

@@ -21,6 +21,7 @@ import io.escrowmq.server.settings.SettingsReport;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -188,6 +189,9 @@ final class DoctorCommand implements Callable<Integer> {
       checkHealth(canSend ? "" : health.path("reason").asString(""));
       String unencrypted = RunningServer.BROKER_PREFIX + BrokerStatistics.SECRETS_UNENCRYPTED;
       checkSecrets(cluster.path("statistics").path(unencrypted).asLong(0));
+      if (canSend) {
+        checkIndexes(cluster);
+      }
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
@@ -210,6 +214,21 @@ final class DoctorCommand implements Callable<Integer> {
       String text = trouble.path("text").asString("");
       if (!text.equals(known)) {
         findings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
+      }
+    }
+  }
+
+  /** Adds a hint with the statements for each broker whose database has outdated indexes. */
+  private void checkIndexes(JsonNode cluster) {
+    if (!cluster.path("storage").asString("").equals(JdbcStorageProvider.ID)) {
+      return;
+    }
+    for (JsonNode broker : StatusCommand.overviews(api, cluster)) {
+      for (JsonNode finding : broker.path("findings")) {
+        if (finding.path("code").asString().equals("STORE_INDEXES_OUTDATED")) {
+          String value = "outdated on " + broker.path("broker").asString();
+          findings.add(new DoctorFinding("indexes", true, value, finding.path("text").asString()));
+        }
       }
     }
   }

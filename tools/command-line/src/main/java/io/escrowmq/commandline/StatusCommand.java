@@ -30,22 +30,28 @@ final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     ObjectNode cluster = (ObjectNode) api.get("/api/v1/cluster");
     ObjectNode status = cluster.deepCopy().retain("cluster", "version", "storage");
-    ArrayNode brokers = status.putArray("brokers");
-    if (api.broker().isPresent() || cluster.path("brokers").isEmpty()) {
-      brokers.add(overview(api.broker().orElse(cluster.path("broker").asString()), Map.of()));
-    } else {
-      for (JsonNode broker : cluster.path("brokers")) {
-        String name = broker.path("name").asString();
-        brokers.add(overview(name, Map.of("broker", name)));
-      }
-    }
+    ArrayNode brokers = status.putArray("brokers").addAll(overviews(api, cluster));
     boolean isHealthy = brokers.valueStream().allMatch(it -> it.path("well").asBoolean());
     int exitCode = api.print(status.put("well", isHealthy), out -> print(status, out));
     return isHealthy ? exitCode : ExitCode.FAILED;
   }
 
+  /** Returns the overview of the chosen broker, or of every broker of the cluster. */
+  static ArrayNode overviews(AdminApiClient api, JsonNode cluster) {
+    ArrayNode brokers = JsonNodeFactory.instance.arrayNode();
+    if (api.broker().isPresent() || cluster.path("brokers").isEmpty()) {
+      brokers.add(overview(api, api.broker().orElse(cluster.path("broker").asString()), Map.of()));
+    } else {
+      for (JsonNode broker : cluster.path("brokers")) {
+        String name = broker.path("name").asString();
+        brokers.add(overview(api, name, Map.of("broker", name)));
+      }
+    }
+    return brokers;
+  }
+
   /** Returns a broker's overview or error, so that one failed broker does not hide the others. */
-  private ObjectNode overview(String broker, Map<String, Object> query) {
+  private static ObjectNode overview(AdminApiClient api, String broker, Map<String, Object> query) {
     ObjectNode overview = JsonNodeFactory.instance.objectNode().put("broker", broker);
     try {
       return overview.setAll((ObjectNode) api.get("/api/v1/overview", query));

@@ -62,6 +62,7 @@ final class AlertsIT {
     found.remove("escrowmq_certificate_end_timestamp_seconds"); // where a port has a certificate
     found.removeIf(
         metric -> metric.startsWith("escrowmq_storage_archive_")); // only with an archive
+    found.remove("escrowmq_storage_pending_schema_statements"); // only on a database
     // Where MQTT has its port.
     found.remove("escrowmq_mqtt_messages_missed_total");
     found.remove("escrowmq_mqtt_shared_client_ids");
