@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,6 +35,9 @@ public final class IndexUpgrader implements AutoCloseable {
   private static final String TIMEOUTS =
       "select set_config(name, case name when 'idle_session_timeout' then '60000' else '0' end, false) from pg_settings"
           + " where name in ('idle_session_timeout', 'statement_timeout', 'lock_timeout', 'transaction_timeout')";
+
+  private static final String CONVERSION_CAUTION =
+      ". Upgrade all servers first, because earlier releases cannot write to mq_row after the change";
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
@@ -87,19 +91,37 @@ public final class IndexUpgrader implements AutoCloseable {
   public Optional<SchemaChange> pendingChange() {
     PostgresIndexes known = indexes;
     String reason = obstacle;
-    return known == null || known.statements().isEmpty() || reason.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new SchemaChange(reason, known.statements()));
+    if (known == null || known.statements().isEmpty() || reason.isEmpty()) {
+      return Optional.empty();
+    }
+    String caution = known.conversion().isEmpty() ? "" : CONVERSION_CAUTION;
+    return Optional.of(new SchemaChange(reason + caution, known.statements()));
+  }
+
+  /**
+   * Returns the statements that the server runs itself. It converts no shard, which may return to
+   * an earlier server, and no store without retention, such as the source of a copy.
+   */
+  private List<String> automaticStatements(PostgresIndexes known) {
+    boolean converts =
+        connectionFactory.shard().isEmpty()
+            && connectionFactory.options().retentionIntervalMs() > 0;
+    return converts ? known.statements() : known.compatibleStatements();
   }
 
   private void poll() {
     PostgresIndexes known = indexes;
     try {
-      if ((known != null && known.statements().isEmpty()) || refresh().statements().isEmpty()) {
+      if (known == null || !known.statements().isEmpty()) {
+        known = refresh();
+      }
+      if (known.statements().isEmpty()) {
         obstacle = "";
         failures = 0;
       } else if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
         report("escrowmq.storage.jdbc.schema is validate");
+      } else if (automaticStatements(known).isEmpty()) {
+        report("servers of an earlier release may still use the store");
       } else if (time.nanos() - retryAtNs >= 0) {
         upgrade();
       }
@@ -118,7 +140,7 @@ public final class IndexUpgrader implements AutoCloseable {
         return;
       }
       handle.getConnection().setNetworkTimeout(Runnable::run, 0);
-      for (String statement : refresh().statements()) {
+      for (String statement : automaticStatements(refresh())) {
         LOG.info("updating the store's indexes while sends continue: {}", statement);
         handle.execute(statement);
       }

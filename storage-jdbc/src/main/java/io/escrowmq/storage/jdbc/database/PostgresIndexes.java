@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
  * the schema's version stays the same.
  *
  * @param statements the remaining changes, in order; none blocks writes for more than a moment
+ * @param conversion the last of those statements, if they belong to {@link PostgresRowIndex}, which
+ *     earlier releases cannot use
  * @param unindexed the tables whose expired rows cannot be found through a B-tree yet
  */
-public record PostgresIndexes(List<String> statements, Set<String> unindexed) {
-  static final PostgresIndexes CURRENT = new PostgresIndexes(List.of(), Set.of());
+public record PostgresIndexes(
+    List<String> statements, List<String> conversion, Set<String> unindexed) {
+  static final PostgresIndexes CURRENT = new PostgresIndexes(List.of(), List.of(), Set.of());
 
   private static final String DECISIONS = "mq_decision";
 
@@ -36,10 +39,17 @@ public record PostgresIndexes(List<String> statements, Set<String> unindexed) {
   /** A table with the state of its B-tree; {@code valid} is null if none has the expected name. */
   private record IndexedTable(String name, @Nullable Boolean valid, boolean attached) {}
 
+  /** Returns the statements after which earlier releases still work. */
+  List<String> compatibleStatements() {
+    return statements.subList(0, statements.size() - conversion.size());
+  }
+
   /** Returns the released script with the current indexes. */
   static String replaceIn(String script) {
     return script.replaceAll(
-        "create index \\w+ on (\\w+) using brin", "create index $1_expiry on $1");
+            "create index \\w+ on (\\w+) using brin", "create index $1_expiry on $1")
+        + PostgresRowIndex.FOR_EMPTY_TABLES.replace("; ", ";\n")
+        + ";\n";
   }
 
   /** Replaces the indexes of tables that have just been created, which waits for no snapshot. */
@@ -50,6 +60,7 @@ public record PostgresIndexes(List<String> statements, Set<String> unindexed) {
       handle.execute("create index if not exists mq_decision_expiry on mq_decision (decided_ms)");
       handle.execute(
           "create index if not exists mq_message_key_expiry on mq_message_key (position)");
+      handle.execute(PostgresRowIndex.FOR_EMPTY_TABLES);
     });
   }
 
@@ -86,7 +97,9 @@ public record PostgresIndexes(List<String> statements, Set<String> unindexed) {
       statements.add(
           withLockTimeout("drop index if exists " + schema + ".mq_message_key_position"));
     }
-    return new PostgresIndexes(List.copyOf(statements), Set.copyOf(unindexed));
+    List<String> conversion = PostgresRowIndex.statements(handle, schema);
+    statements.addAll(conversion);
+    return new PostgresIndexes(List.copyOf(statements), conversion, Set.copyOf(unindexed));
   }
 
   private static List<IndexedTable> tables(Handle handle) {
@@ -111,7 +124,7 @@ public record PostgresIndexes(List<String> statements, Set<String> unindexed) {
   }
 
   /** Limits the wait for a lock, because the writer queues behind the waiting statement. */
-  private static String withLockTimeout(String statement) {
+  static String withLockTimeout(String statement) {
     return "begin; set local lock_timeout = 200; " + statement + "; commit";
   }
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SchemaManager {
 
-  /** The version that this engine works with. */
+  /** The lowest version that this engine works with. */
   public static final int VERSION = 1;
 
   private static final List<String> VENDORS =
@@ -66,7 +66,8 @@ public final class SchemaManager {
       throw new IllegalArgumentException(
           "no tables for " + vendor + "; there are scripts for " + VENDORS);
     }
-    return PostgresIndexes.replaceIn(part(STORE, vendor));
+    String released = part(STORE, vendor);
+    return vendor.equals("postgresql") ? PostgresIndexes.replaceIn(released) : released;
   }
 
   /**
@@ -118,13 +119,14 @@ public final class SchemaManager {
    */
   public void prepare(Handle handle) throws SQLException {
     int found = checkServerAndReadVersion(handle);
-    if (found > VERSION) {
+    int newest = isPostgresStore() ? PostgresRowIndex.SCHEMA_VERSION : VERSION;
+    if (found > newest) {
       throw StorageException.fatal(
-          "the tables have version " + found + ", this server knows up to " + VERSION,
+          "the tables have version " + found + ", this server knows up to " + newest,
           "Start the newer server that upgraded them, or restore a backup from before the"
               + " upgrade.");
     }
-    if (found == VERSION) {
+    if (found >= VERSION) {
       return;
     }
     if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
@@ -145,11 +147,13 @@ public final class SchemaManager {
     } else {
       runScript(handle);
     }
-    if (found == NONE
-        && tableSet.equals(STORE)
-        && connectionFactory.dialect() instanceof PostgresDialect) {
+    if (found == NONE && isPostgresStore()) {
       PostgresIndexes.replaceOnEmptyTables(handle);
     }
+  }
+
+  private boolean isPostgresStore() {
+    return tableSet.equals(STORE) && connectionFactory.dialect() instanceof PostgresDialect;
   }
 
   private void migrate(int found) {

@@ -13,10 +13,12 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.SchemaChange;
+import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
@@ -118,6 +120,52 @@ final class IndexUpgradeIT {
       awaitUntil(() -> maintenance.pendingSchemaChange().isEmpty());
       commit(storage, 3);
     }
+  }
+
+  @Test
+  void aShardAcceptsTheUpsertsOfEarlierServersUntilTheAdministratorConvertsIt() {
+    String cluster = PostgresServer.urlFor(directory.resolve("cluster"));
+    String shard = PostgresServer.schemaOf(directory.resolve("cluster")) + "_0";
+    administrator.execute(
+        "alter schema %1$s rename to %2$s; set search_path to %2$s"
+            .formatted(PostgresServer.schemaOf(directory), shard));
+    String upsert =
+        "insert into mq_row values ('t', 'k', 'old', 1) on conflict (table_name, row_key) do update set row_value = excluded.row_value";
+    StorageSettings settings =
+        StorageSettings.defaults(directory)
+            .withOptions(Map.of("url", cluster, "write-deadline-ms", "600000"));
+    try (SharedStore shared =
+            new JdbcStorageProvider()
+                .share(settings, new StorageContext(time, Disk.real()), 1)
+                .orElseThrow();
+        Storage storage = shared.open(shared.leases().acquire(0, "a", TIMEOUT).orElseThrow())) {
+      awaitUntil(() -> storage.maintenance().pendingSchemaChange().isPresent());
+      SchemaChange change = storage.maintenance().pendingSchemaChange().orElseThrow();
+      assertThat(change.describe()).contains("Upgrade all servers first");
+      assertThat(change.statements()).allMatch(statement -> statement.contains("mq_row"));
+      assertThat(number("select max(version) from mq_schema")).isEqualTo(1);
+      administrator.execute(upsert);
+      assertPutReplacesRow(storage, "before");
+
+      for (String statement : change.statements()) {
+        administrator.execute(statement);
+        assertPutReplacesRow(storage, statement);
+      }
+      assertThat(number("select max(version) from mq_schema")).isEqualTo(2);
+
+      // The manual's statements for a rollback.
+      administrator.execute(
+          "alter table mq_row add primary key (table_name, row_key), replica identity default; drop index mq_row_newest; delete from mq_schema where version = 2");
+      administrator.execute(upsert);
+      assertPutReplacesRow(storage, "after");
+    }
+  }
+
+  private void assertPutReplacesRow(Storage storage, String value) {
+    Mutation.Put put = new Mutation.Put("t", Bytes.utf8("k"), Bytes.utf8(value));
+    assertThat(storage.write(WriteBatch.of(put))).succeedsWithin(TIMEOUT);
+    assertThat(storage.tables().get("t", put.key()).map(TableRow::value)).contains(put.value());
+    assertThat(number("select count(*) from mq_row where table_name = 't'")).isEqualTo(1);
   }
 
   @Test

@@ -45,6 +45,11 @@ abstract class StatementCostContract {
   }
 
   @Test
+  void oftenWrittenRowsBesideASnapshot(@TempDir Path directory) {
+    HotRowCosts.check(database, directory);
+  }
+
+  @Test
   void store(@TempDir Path directory) throws Exception {
     check(new StoreWorkload(), directory);
   }

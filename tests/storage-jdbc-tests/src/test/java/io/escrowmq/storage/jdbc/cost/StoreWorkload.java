@@ -70,6 +70,7 @@ final class StoreWorkload implements Workload {
     return Map.ofEntries(
         Map.entry("SessionLocks:", noTable),
         Map.entry("IndexUpgrader:", noTable),
+        Map.entry("PostgresRowIndex:", noTable),
         Map.entry("DatabaseProduct:", noTable),
         Map.entry("MariaDbDriver:", noTable),
         Map.entry("MySqlDialect: select _utf8mb4", noTable),
