@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Bounds the pages of each statement, and requires that the workloads omit no statement. */
 final class PostgresStatementCostIT extends StatementCostContract {
@@ -15,6 +17,12 @@ final class PostgresStatementCostIT extends StatementCostContract {
   @Override
   MeteredDatabase startDatabase() throws IOException {
     return new MeteredPostgres();
+  }
+
+  /** MySQL's count of examined rows would not show old versions. */
+  @Test
+  void oftenWrittenRowsBesideASnapshot(@TempDir Path directory) {
+    HotRowCosts.check(database(), directory);
   }
 
   @Override

@@ -44,9 +44,8 @@ abstract class StatementCostContract {
     database.close();
   }
 
-  @Test
-  void oftenWrittenRowsBesideASnapshot(@TempDir Path directory) {
-    HotRowCosts.check(database, directory);
+  final MeteredDatabase database() {
+    return database;
   }
 
   @Test
