@@ -1,8 +1,10 @@
 package io.escrowmq.spi.storage;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -104,6 +106,50 @@ public interface Escrow {
    * count all holds, but must not delay writes.
    */
   Map<HoldGroup, Long> counts();
+
+  /**
+   * Returns the reader of the holds' sizes, if releasing, discarding or rescheduling a hold costs
+   * this engine in proportion to the message's size. The broker then bounds its batches of such
+   * changes by bytes. Does not block.
+   */
+  default Optional<Sizes> sizes() {
+    return Optional.empty();
+  }
+
+  /** Reads the sizes of held messages. */
+  @FunctionalInterface
+  interface Sizes {
+
+    /** The size of the messages in a batch of independent changes; exceeded only by one change. */
+    long MAX_BATCH_BYTES = 4L << 20;
+
+    /** Returns the size in bytes for each id that is held. Costs one lookup for each id. */
+    Map<HoldId, Integer> of(List<HoldId> ids);
+
+    /**
+     * Splits independent changes into consecutive batches of at most {@link #MAX_BATCH_BYTES}.
+     *
+     * @param holdsOf returns the holds that one change affects
+     */
+    default <T> List<List<T>> split(List<T> changes, Function<T, List<HoldId>> holdsOf) {
+      Map<HoldId, Integer> sizes =
+          changes.size() < 2
+              ? Map.of()
+              : of(changes.stream().map(holdsOf).flatMap(List::stream).toList());
+      List<List<T>> batches = new ArrayList<>();
+      long bytes = 0;
+      for (T change : changes) {
+        long size = holdsOf.apply(change).stream().mapToLong(id -> sizes.getOrDefault(id, 0)).sum();
+        if (batches.isEmpty() || bytes + size > MAX_BATCH_BYTES) {
+          batches.add(new ArrayList<>());
+          bytes = 0;
+        }
+        batches.getLast().add(change);
+        bytes += size;
+      }
+      return batches;
+    }
+  }
 
   /** The grouping key of {@link #counts()}. */
   record HoldGroup(HoldKind kind, String topic) {}

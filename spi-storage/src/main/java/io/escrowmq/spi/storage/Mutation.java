@@ -1,5 +1,7 @@
 package io.escrowmq.spi.storage;
 
+import java.util.Optional;
+
 /**
  * One change in a {@link WriteBatch}. Preconditions ({@link Require}, {@link RequireHeld}, {@link
  * Fence}) are evaluated against the state of the store before the batch. The other mutations take
@@ -71,6 +73,23 @@ public sealed interface Mutation {
 
     /** The version of a row that does not exist. Real versions are positive and never repeat. */
     public static final long ABSENT = 0;
+
+    /** A table without rows, whose keys stand for hold ids. */
+    private static final String HOLD_IDS = "hold-ids";
+
+    /**
+     * Returns the precondition that the id of a hold in the same batch is neither held nor decided.
+     * {@code Preconditions} evaluates it. An engine that does not use that class finds an absent
+     * row, and reports a used id only in the hold's outcome.
+     */
+    public static Require unused(HoldId id) {
+      return new Require(HOLD_IDS, Bytes.utf8(id.toString()), ABSENT);
+    }
+
+    /** Returns the id if this precondition comes from {@link #unused}. */
+    public Optional<HoldId> unusedHold() {
+      return table.equals(HOLD_IDS) ? Optional.of(HoldId.parse(key.asUtf8())) : Optional.empty();
+    }
   }
 
   /** Precondition: the id is currently held. On failure, the outcome reports the actual state. */

@@ -49,6 +49,9 @@ public interface Storage extends StoreReads, AutoCloseable {
    * batch was not applied. A batch that exceeds a limit fails with {@link
    * StorageException.TooLarge}.
    *
+   * <p>An engine that ends the wait at a deadline fails the stage with {@link
+   * StorageException#overdue}, and so still reports the real outcome.
+   *
    * <p>Once a batch has its receipt, even if the batch changed nothing, every batch submitted
    * earlier has either been applied or never will be.
    *

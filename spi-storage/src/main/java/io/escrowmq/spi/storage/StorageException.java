@@ -1,6 +1,9 @@
 package io.escrowmq.spi.storage;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of all storage errors. The message states the error, its location and its reason;
@@ -30,6 +33,19 @@ public abstract sealed class StorageException extends RuntimeException {
   /** Creates an error for a request that may succeed later. */
   public static Unavailable retriable(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.RETRIABLE, message, remedy, cause);
+  }
+
+  /**
+   * Creates the error that ends the wait for one write, which the engine is still committing.
+   *
+   * @param outcome completes as the write's stage would have without a deadline, and before the
+   *     receipt of any later batch
+   */
+  public static Unavailable overdue(
+      String message, String remedy, CompletionStage<WriteReceipt> outcome) {
+    Unavailable failure = retriable(message, remedy);
+    failure.lateOutcome = new LateOutcome(outcome);
+    return failure;
   }
 
   /** Creates an error that persists until an operator acts. */
@@ -145,8 +161,14 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Unavailable extends StorageException {
     private static final long serialVersionUID = 1L;
 
+    private transient @Nullable LateOutcome lateOutcome;
+
     public Unavailable(Kind kind, String message, String remedy, Throwable... cause) {
       super(kind, message, remedy, cause);
+    }
+
+    Optional<LateOutcome> lateOutcome() {
+      return Optional.ofNullable(lateOutcome);
     }
   }
 

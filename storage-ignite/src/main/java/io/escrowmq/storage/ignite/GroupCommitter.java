@@ -64,8 +64,9 @@ final class GroupCommitter {
         new RowChanges(reader.store()));
   }
 
-  PreparedGroup evaluate(Group group, List<WriterJob.Write> batches, long clockMs) {
-    return new GroupRows(reader, caches, group.overlay, group.changes).evaluate(batches, clockMs);
+  PreparedGroup evaluate(Group group, List<WriterJob.Write> batches, long clockMs, long maxBytes) {
+    return new GroupRows(reader, caches, group.overlay, group.changes)
+        .evaluate(batches, clockMs, maxBytes);
   }
 
   /**

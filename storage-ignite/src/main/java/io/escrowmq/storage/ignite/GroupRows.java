@@ -47,12 +47,12 @@ final class GroupRows {
   }
 
   /** Evaluates the batches. The reads take no locks, because the commit's fence validates them. */
-  PreparedGroup evaluate(List<WriterJob.Write> group, long clockMs) {
+  PreparedGroup evaluate(List<WriterJob.Write> group, long clockMs, long maxBytes) {
     group.forEach(job -> overlay.readSet.add(job.batch().mutations()));
     readIds();
     readRows();
     PreparedGroup prepared =
-        new GroupBatchEvaluator(overlay, clockMs, caches.decisions()).evaluate(group);
+        new GroupBatchEvaluator(overlay, clockMs, caches.decisions()).evaluate(group, maxBytes);
     overlay.visible.forEach(this::writeMessage);
     overlay.ids.forEach(this::writeHold);
     overlay.ids.forEach(this::writeDecision);

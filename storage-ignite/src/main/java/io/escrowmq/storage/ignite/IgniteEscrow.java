@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ignite.table.Tuple;
 
@@ -137,6 +138,18 @@ record IgniteEscrow(StoreReader reader, StoreCaches caches) implements Escrow {
   public Map<HoldGroup, Long> counts() {
     reader.checkOpen();
     return caches.holdCounts().all();
+  }
+
+  @Override
+  public Optional<Sizes> sizes() {
+    return Optional.of(this::sizesOf);
+  }
+
+  private Map<HoldId, Integer> sizesOf(List<HoldId> ids) {
+    List<Tuple> keys =
+        ids.stream().distinct().map(id -> MQ_HOLD.key(reader.store(), id.toString())).toList();
+    return reader.getAll(MQ_HOLD, keys).stream()
+        .collect(Collectors.toMap(IgniteEscrow::id, row -> row.intValue("size_bytes")));
   }
 
   private List<HoldEntry> entries(String sql, HoldKind kind, Object... arguments) {

@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +68,7 @@ final class IgniteWriter implements Runnable {
       watchdog.workStarted(group);
       try {
         if (!group.isEmpty()) {
-          commitWithRetries(group);
+          commitWithRetries(new ArrayList<>(group));
         }
         heartbeatIfDue();
         health.expireBatchFailure(time.nanos());
@@ -119,6 +120,7 @@ final class IgniteWriter implements Runnable {
     }
   }
 
+  /** Commits the first jobs, and removes from the list those that are left to a later group. */
   private void commit(List<WriterJob> pending, long startNs) {
     GroupCommitter.Group group = committer.begin();
     if (pending.getFirst() instanceof DeletionJob deletion) {
@@ -128,7 +130,15 @@ final class IgniteWriter implements Runnable {
       deletion.committed().complete(group.overlay());
       return;
     }
-    PreparedGroup prepared = committer.evaluate(group, unanswered(pending), time.nowMs());
+    List<WriterJob.Write> awaited = receipts.dropExpired(batches(pending));
+    if (awaited.isEmpty()) {
+      return;
+    }
+    PreparedGroup prepared =
+        committer.evaluate(group, awaited, time.nowMs(), jobs.limits().groupBytes());
+    watchdog.deferRest(awaited, prepared);
+    pending.clear();
+    pending.addAll(prepared.group());
     if (prepared.changes()) {
       commit(group);
     } else {
@@ -144,12 +154,8 @@ final class IgniteWriter implements Runnable {
     onCommitted();
   }
 
-  /** Omits batches that have timed out, because their callers may have sent them again. */
-  private static List<WriterJob.Write> unanswered(List<WriterJob> group) {
-    return group.stream()
-        .map(WriterJob.Write.class::cast)
-        .filter(job -> !job.isCompleted())
-        .toList();
+  private static List<WriterJob.Write> batches(List<WriterJob> group) {
+    return group.stream().map(WriterJob.Write.class::cast).toList();
   }
 
   private void heartbeatIfDue() {
@@ -189,7 +195,7 @@ final class IgniteWriter implements Runnable {
     if (group.getFirst() instanceof DeletionJob deletion) {
       deletion.fail(reason);
     } else {
-      receipts.fail(unanswered(group), reason);
+      receipts.fail(batches(group), reason);
     }
   }
 }

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -40,38 +39,25 @@ public abstract class DelegatingStorage implements Storage {
    * Writes a batch atomically with additional rows that the wrapping store keeps for itself. The
    * receipt has no outcomes for the additional rows.
    *
-   * @param onApplied runs before the returned stage completes, if the batch was applied; an
-   *     exception from it fails the stage
+   * @param onApplied runs if the batch was applied, before the returned stage completes unless the
+   *     write is overdue; an exception from it fails the stage
    */
   protected final CompletionStage<WriteReceipt> writeWithRows(
       WriteBatch batch, List<? extends Mutation> rows, Runnable onApplied) {
     List<Mutation> mutations = new ArrayList<>(batch.mutations());
     mutations.addAll(rows);
-    // Complete a separate future, because a derived stage would wrap the engine's exceptions in a
-    // CompletionException.
-    CompletableFuture<WriteReceipt> result = new CompletableFuture<>();
-    var _ =
-        storage
-            .write(new WriteBatch(mutations, batch.durability(), batch.patient(), batch.large()))
-            .whenComplete((receipt, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-              }
-              try {
-                if (receipt.applied()) {
-                  onApplied.run();
-                }
-                result.complete(
-                    new WriteReceipt(
-                        receipt.applied(),
-                        receipt.storeTimeMs(),
-                        receipt.outcomes().subList(0, batch.mutations().size())));
-              } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-              }
-            });
-    return result;
+    return Receipts.follow(
+        storage.write(
+            new WriteBatch(mutations, batch.durability(), batch.patient(), batch.large())),
+        receipt -> {
+          if (receipt.applied()) {
+            onApplied.run();
+          }
+          return new WriteReceipt(
+              receipt.applied(),
+              receipt.storeTimeMs(),
+              receipt.outcomes().subList(0, batch.mutations().size()));
+        });
   }
 
   @Override

@@ -63,13 +63,10 @@ public final class Preconditions {
 
   private static Outcome evaluate(Mutation mutation, Known store) {
     return switch (mutation) {
-      case Mutation.Require require -> {
-        Optional<TableRow> row = store.row(require.table(), require.key());
-        long version = row.map(TableRow::version).orElse(Mutation.Require.ABSENT);
-        yield version == require.version()
-            ? Outcome.NOT_APPLIED
-            : Outcome.of(Outcome.Result.PRECONDITION_FAILED);
-      }
+      case Mutation.Require require ->
+          isMet(require, store)
+              ? Outcome.NOT_APPLIED
+              : Outcome.of(Outcome.Result.PRECONDITION_FAILED);
       case Mutation.RequireHeld required -> {
         HoldStatus status = store.status(required.id());
         yield status.state() == HoldStatus.State.HELD ? Outcome.NOT_APPLIED : Outcome.of(status);
@@ -81,5 +78,14 @@ public final class Preconditions {
       }
       default -> Outcome.NOT_APPLIED;
     };
+  }
+
+  private static boolean isMet(Mutation.Require require, Known store) {
+    Optional<HoldId> unused = require.unusedHold();
+    if (unused.isPresent()) {
+      return store.status(unused.get()).state() == HoldStatus.State.UNKNOWN;
+    }
+    Optional<TableRow> row = store.row(require.table(), require.key());
+    return row.map(TableRow::version).orElse(Mutation.Require.ABSENT) == require.version();
   }
 }

@@ -18,8 +18,8 @@ import java.util.Properties;
  * @param groupRows the maximum number of mutations that share one commit, unless a single batch has
  *     more
  * @param ownTimeoutMs how long to wait for another server to release the store
- * @param inDoubtTimeoutMs how long to try to determine the outcome of a commit whose connection was
- *     lost
+ * @param inDoubtTimeoutMs how long callers and a shutdown wait for the outcome of a commit whose
+ *     connection was lost
  */
 public record JdbcOptions(
     JdbcUrl url,

@@ -17,6 +17,7 @@ import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -171,9 +172,7 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   private void write(List<WriterJob.Write> all, int attempt) {
-    // Skip batches that have timed out. Their callers got an error and may retry, so writing such a
-    // batch now could create a duplicate.
-    List<WriterJob.Write> group = all.stream().filter(job -> !job.isCompleted()).toList();
+    List<WriterJob.Write> group = receiptDispatcher.dropExpired(all);
     WriterSession open = session;
     if (group.isEmpty()) {
       return;
@@ -191,11 +190,12 @@ public final class GroupCommitWriter implements Runnable {
       recover(group, SqlFailure.unwrap(e), attempt);
       return;
     }
+    watchdog.deferRest(group, preparedGroup);
     try {
       open.commit(preparedGroup);
     } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.RETRY) {
-        recover(group, SqlFailure.unwrap(e), attempt);
+        recover(preparedGroup.group(), SqlFailure.unwrap(e), attempt);
       } else {
         resolveInDoubtCommit(preparedGroup, open, SqlFailure.unwrap(e), attempt);
       }
@@ -306,25 +306,23 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
-   * Resolves a commit whose connection was lost. Reconnects, and checks whether the newest row of
-   * {@code mq_group} has the commit's number; then completes, retries or fails the batches.
+   * Resolves a commit whose connection was lost. Reconnects, and checks whether the lost session's
+   * last row of {@code mq_group} has the commit's number; then completes, retries or fails the
+   * batches.
    */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
     long group = preparedGroup.overlay().counters.lastGroup;
     onConnectionLost(failure);
-    long begunNs = time.nanos();
-    long timeoutNs =
-        TimeUnit.MILLISECONDS.toNanos(ownership.connectionFactory().options().inDoubtTimeoutMs());
-    while (!reconnect() && !healthTracker.isStopped() && time.nanos() - begunNs < timeoutNs) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
-    }
-    WriterSession found = session;
-    if (found == null || found.previous().epoch() != lost.epoch()) {
+    WriterSession found = awaitSession(preparedGroup.group());
+    // Each failed attempt to reconnect may have added one row, with the next epoch.
+    long attemptRows = found == null ? -1 : found.previous().epoch() - lost.epoch();
+    long lastGroup = found == null ? -1 : found.previous().number() - attemptRows;
+    if (attemptRows < 0 || lastGroup > group) {
       fail(
           preparedGroup.group(),
           SqlFailure.unavailable("the outcome of a commit is not known", failure));
-    } else if (!preparedGroup.changes() || found.previous().counters().lastGroup == group) {
+    } else if (!preparedGroup.changes() || lastGroup == group) {
       LOG.info("group {} was committed although its connection was lost", group);
       finish(preparedGroup);
     } else if (attempt < MAX_ATTEMPTS) {
@@ -333,6 +331,24 @@ public final class GroupCommitWriter implements Runnable {
     } else {
       recover(preparedGroup.group(), failure, attempt);
     }
+  }
+
+  /** Reconnects for as long as the store is in use. Returns null if the store is lost or closed. */
+  private @Nullable WriterSession awaitSession(List<WriterJob.Write> inDoubt) {
+    long begunNs = time.nanos();
+    Duration timeout =
+        Duration.ofMillis(ownership.connectionFactory().options().inDoubtTimeoutMs());
+    while (!reconnect() && !healthTracker.isStopped()) {
+      if (time.nanos() - begunNs >= timeout.toNanos()) {
+        if (jobs.isClosed()) {
+          break;
+        }
+        receiptDispatcher.expire(inDoubt, timeout);
+        jobs.take(0).forEach(job -> job.fail(WriteFailures.notWritten(healthTracker.reason())));
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
+    }
+    return session;
   }
 
   private void runMaintenance(MaintenanceJob maintenance) {

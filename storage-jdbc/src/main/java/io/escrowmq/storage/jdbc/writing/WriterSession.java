@@ -78,7 +78,8 @@ public final class WriterSession {
       GroupLog.Newest newest,
       Map<QueueId, Long> grown,
       BucketRotation rotation,
-      CommitDurability durability) {}
+      CommitDurability durability,
+      long groupBytes) {}
 
   /**
    * Connects, takes ownership of the store unless another server has it, and reads the heads and
@@ -136,7 +137,12 @@ public final class WriterSession {
       }
       ownership.afterFirstCommit();
       InitialState initialState =
-          new InitialState(newest, publish(ends, cache.queueHeadCache()), rotation, durability);
+          new InitialState(
+              newest,
+              publish(ends, cache.queueHeadCache()),
+              rotation,
+              durability,
+              ownership.connectionFactory().options().groupBytes());
       ownership.rewindDetector().sessionStarted(counters.mark());
       return new WriterSession(handle, ownership, cache, initialState, counters);
     } catch (SQLException | RuntimeException e) {
@@ -186,9 +192,9 @@ public final class WriterSession {
   }
 
   /**
-   * Executes the group in a transaction that is not committed yet. The group is first evaluated
-   * against the {@link WriterStateCache}. Unless the database confirms that state, the group is
-   * evaluated again against the tables.
+   * Executes the batches of the group that fit into one transaction, which is not committed yet.
+   * The group is first evaluated against the {@link WriterStateCache}. Unless the database confirms
+   * that state, the group is evaluated again against the tables.
    *
    * @param isRetry whether an earlier attempt has failed, in which case the cache is skipped
    */
@@ -235,8 +241,9 @@ public final class WriterSession {
       GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
     new GroupPrefetcher(handle, dialect, queueHeadCache, deletedRows).fill(overlay);
-    PreparedGroup prepared = new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group);
-    for (int i = 0; i < group.size(); i++) {
+    PreparedGroup prepared =
+        new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group, initial.groupBytes);
+    for (int i = 0; i < prepared.group().size(); i++) {
       Optional<IntakeRowsToDelete> intake = group.get(i).batch().intakeRows();
       if (intake.isPresent()
           && prepared.results().get(i) instanceof BatchResult.Receipt(var receipt)

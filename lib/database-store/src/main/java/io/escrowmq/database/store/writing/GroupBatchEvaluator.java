@@ -29,8 +29,15 @@ import org.jspecify.annotations.Nullable;
 public record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions decisions)
     implements Preconditions.Known {
 
-  /** Applies the batches in order. The overlay must have the data of their read set. */
-  public PreparedGroup evaluate(List<WriterJob.Write> group) {
+  /**
+   * Applies the first batches in order, as many as fit into one transaction. The overlay must have
+   * the data of their read set.
+   *
+   * @param maxBytes limits the new bytes and the stored bodies that the transaction moves; exceeded
+   *     only by a single batch
+   */
+  public PreparedGroup evaluate(List<WriterJob.Write> offered, long maxBytes) {
+    List<WriterJob.Write> group = offered.subList(0, countFitting(offered, maxBytes));
     long holdsBefore = overlay.counters.holds;
     List<BatchResult> results = new ArrayList<>(group.size());
     boolean durable = false;
@@ -48,6 +55,33 @@ public record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDeci
     boolean significant =
         durable || !overlay.visible.isEmpty() || overlay.counters.holds != holdsBefore;
     return new PreparedGroup(overlay, group, results, changes, durable, changes && significant);
+  }
+
+  private int countFitting(List<WriterJob.Write> offered, long maxBytes) {
+    long bytes = 0;
+    for (int count = 0; count < offered.size(); count++) {
+      PreparedBatch batch = offered.get(count).batch();
+      bytes += batch.bytes();
+      for (Mutation mutation : batch.mutations()) {
+        bytes += storedBytesMovedBy(mutation);
+      }
+      if (bytes > maxBytes && count > 0) {
+        return count;
+      }
+    }
+    return offered.size();
+  }
+
+  /** A database copies the body of a released hold, and may log the whole row of a changed one. */
+  private int storedBytesMovedBy(Mutation mutation) {
+    HeldRow stored =
+        switch (mutation) {
+          case Mutation.Release it -> overlay.id(it.id()).heldBefore;
+          case Mutation.Discard it -> overlay.id(it.id()).heldBefore;
+          case Mutation.Reschedule it -> overlay.id(it.id()).heldBefore;
+          default -> null;
+        };
+    return stored == null ? 0 : stored.sizeBytes();
   }
 
   /**

@@ -34,10 +34,15 @@ public final class GroupReadSet {
       case Mutation.Restore.Held held -> ids.put(held.entry().id(), false);
       case Mutation.Restore.Decided decided -> ids.put(decided.id(), false);
       case Mutation.Require require ->
-          rows.merge(
-              new RowKey(require.table(), require.key()),
-              require.version() == Mutation.Require.ABSENT,
-              Boolean::logicalAnd);
+          require
+              .unusedHold()
+              .ifPresentOrElse(
+                  id -> ids.putIfAbsent(id, true),
+                  () ->
+                      rows.merge(
+                          new RowKey(require.table(), require.key()),
+                          require.version() == Mutation.Require.ABSENT,
+                          Boolean::logicalAnd));
       case Mutation.Fence fence ->
           rows.put(new RowKey(TableOwnership.TABLE, TableOwnership.keyOf(fence.scope())), false);
       case Mutation.Restore.Begin ignored -> {}

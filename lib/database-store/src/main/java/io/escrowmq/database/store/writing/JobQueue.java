@@ -136,6 +136,23 @@ public final class JobQueue {
     }
   }
 
+  /** Returns taken batches to the head of the queue, even if the queue is full or closed. */
+  void putBack(List<WriterJob.Write> batches) {
+    lock.lock();
+    try {
+      for (WriterJob.Write batch : batches.reversed()) {
+        pending.addFirst(batch);
+        pendingBytes += batch.bytes();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
   /** Stops accepting jobs. Returns true for the first caller only. */
   public boolean close() {
     return locked(() -> {

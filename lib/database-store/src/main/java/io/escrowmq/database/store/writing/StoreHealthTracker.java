@@ -99,6 +99,7 @@ public final class StoreHealthTracker {
 
   public void written(StoreCounters committed) {
     counters = committed;
+    onResponse();
     if (!health.writable()) {
       up(durability);
     }

@@ -4,6 +4,7 @@ import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fails writes at their deadline while the database hangs because it is stopped, unreachable or
- * blocked by another session's lock. Queued writes are removed and certainly did not happen. Writes
- * that the writer has sent to the database fail with an unknown outcome, although the writer later
- * finds out whether they were committed. New writes are rejected until the database responds again.
- * Thread-safe.
+ * blocked by another session's lock. Queued writes are removed and certainly did not happen. For
+ * writes that the writer has sent to the database, only the wait ends: the failure carries the real
+ * outcome. New writes are rejected until the database responds again, so at most one group is
+ * overdue. Thread-safe.
  */
 public final class WriteDeadlineWatchdog implements AutoCloseable {
 
@@ -64,6 +65,10 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
       if (healthTracker.isDown() && !jobs.isClosed()) {
         throw WriteFailures.notWritten(healthTracker.reason());
       }
+      if (receiptDispatcher.hasOverdue() && !jobs.isClosed()) {
+        // The batch may be derived from memory that lacks the overdue writes.
+        throw WriteFailures.withoutStack(Receipts.behindOverdueWrite());
+      }
       jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
     } catch (StorageException refused) {
       receipt.completeExceptionally(refused);
@@ -81,6 +86,15 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
    */
   public synchronized void workStarted(List<WriterJob> jobs) {
     work = new Work(jobs, time.nanos());
+  }
+
+  /** Returns to the queue the batches of the group that did not fit into its transaction. */
+  public synchronized void deferRest(List<WriterJob.Write> group, PreparedGroup prepared) {
+    List<WriterJob.Write> rest = group.subList(prepared.group().size(), group.size());
+    if (!rest.isEmpty()) {
+      jobs.putBack(rest);
+      work = work == null ? null : new Work(List.copyOf(prepared.group()), work.sinceNs);
+    }
   }
 
   /** Records that the writer has finished. */
@@ -125,7 +139,7 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
             .filter(job -> now - job.acceptedNs() > deadlineNs && !job.isCompleted())
             .toList();
     if (!overdue.isEmpty()) {
-      receiptDispatcher.fail(overdue, WriteFailures.unanswered(Duration.ofNanos(deadlineNs)));
+      receiptDispatcher.expire(overdue, Duration.ofNanos(deadlineNs));
     }
   }
 

@@ -1,7 +1,9 @@
 package io.escrowmq.database.store.writing;
 
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteReceipt;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 
 /** The errors of writes during an outage of the database. */
 public final class WriteFailures {
@@ -23,14 +25,16 @@ public final class WriteFailures {
   }
 
   /** Returns the exception for a write that was sent to the database and got no response. */
-  public static StorageException.Unavailable unanswered(Duration waited) {
+  public static StorageException.Unavailable unanswered(
+      Duration waited, CompletionStage<WriteReceipt> outcome) {
     return withoutStack(
-        StorageException.retriable(
+        StorageException.overdue(
             "the database did not answer within "
                 + waited.toMillis()
                 + " ms, so the outcome of this write is not known",
             "Check the database's load (its sessions, its disk); the engine recovers"
-                + " automatically."));
+                + " automatically.",
+            outcome));
   }
 
   /**

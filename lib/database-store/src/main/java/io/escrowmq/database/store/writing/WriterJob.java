@@ -16,9 +16,25 @@ public interface WriterJob {
   /**
    * A batch, which shares a transaction with other batches. It was accepted at the given monotonic
    * time.
+   *
+   * @param receipt the caller's stage, which the watchdog may fail at the deadline
+   * @param outcome the real outcome, which has no deadline
    */
-  record Write(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt, long acceptedNs)
+  record Write(
+      PreparedBatch batch,
+      CompletableFuture<WriteReceipt> receipt,
+      CompletableFuture<WriteReceipt> outcome,
+      long acceptedNs)
       implements WriterJob {
+
+    public Write(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt, long acceptedNs) {
+      this(batch, receipt, new CompletableFuture<>(), acceptedNs);
+    }
+
+    void complete(WriteReceipt result) {
+      receipt.complete(result);
+      outcome.complete(result);
+    }
 
     /** Whether the receipt is already complete, so that the caller no longer waits. */
     public boolean isCompleted() {
@@ -33,6 +49,7 @@ public interface WriterJob {
     @Override
     public void fail(RuntimeException reason) {
       receipt.completeExceptionally(reason);
+      outcome.completeExceptionally(reason);
     }
   }
 }
