@@ -198,7 +198,7 @@ final class JdbcEngine implements AutoCloseable {
   AssembledStorage.Parts parts() {
     return new AssembledStorage.Parts(
         new JdbcLog(readerPool, cache, receiptDispatcher, healthTracker::health),
-        new JdbcEscrow(readerPool, cache),
+        new JdbcEscrow(readerPool, cache, ownership.connectionFactory().dialect()),
         tables(readerPool, cache),
         new JdbcIndex(readerPool, cache.queueHeadCache()),
         maintenance,

@@ -9,8 +9,11 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.database.HoldRowMapper;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlReads;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import java.sql.ResultSet;
@@ -19,12 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Query;
 import org.jdbi.v3.core.statement.StatementContext;
 
 /** Reads held messages. All reads except the counts go to the database. */
-record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
+record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implements Escrow {
 
   // Each "between" with equal bounds keeps its column in the order, which then only one index has.
   private static final String GET =
@@ -81,6 +85,9 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
       where decided_ms >= :sinceMs and hold_id <above> :from
       order by hold_id fetch first :limit rows only\
       """;
+
+  private static final String SIZES =
+      "select hold_id, size_bytes from mq_hold where <oneOf> order by hold_id";
 
   private static final HoldId FIRST = new HoldId(0, 0);
   private static final HoldId LAST = new HoldId(-1, -1);
@@ -231,6 +238,23 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
   public Map<HoldGroup, Long> counts() {
     readers.checkOpen();
     return cache.holdCounts().get(() -> readers.read(HoldCountQuery::run));
+  }
+
+  @Override
+  public Optional<Sizes> sizes() {
+    return Optional.of(this::sizesOf);
+  }
+
+  private Map<HoldId, Integer> sizesOf(List<HoldId> ids) {
+    UUID[] uuids = ids.stream().map(HoldIdCodec::uuid).toArray(UUID[]::new);
+    return ids.isEmpty()
+        ? Map.of()
+        : readers.read(handle ->
+            dialect
+                .bindOneOf(handle.select(SIZES), 0, "hold_id", ColumnType.UUID, uuids)
+                .map((row, _) ->
+                    Map.entry(HoldIdCodec.read(row, "hold_id"), row.getInt("size_bytes")))
+                .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   private HoldEntry entry(ResultSet row, StatementContext context) throws SQLException {

@@ -51,7 +51,7 @@ record JdbcSnapshots(
             QueueHeadLoader.publish(handle, connectionFactory.dialect(), cache);
             return true;
           });
-      JdbcEscrow escrow = new JdbcEscrow(reads, cache);
+      JdbcEscrow escrow = new JdbcEscrow(reads, cache, connectionFactory.dialect());
       return reader.apply(
           new SnapshotView(
               new JdbcLog(reads, cache, receiptDispatcher, () -> StorageHealth.UP),

@@ -79,6 +79,17 @@ class CachedStateTest {
   }
 
   @Test
+  void anIdThatWasAssumedUnusedFailsThePrecondition() throws SQLException {
+    try (H2Store store = new H2Store(directory);
+        Storage storage = store.open()) {
+      write(storage, Mutation.Require.unused(id(1)), hold(1));
+      write(storage, new Mutation.Discard(id(1)));
+      assertThat(write(storage, Mutation.Require.unused(id(1)), hold(1)))
+          .containsExactly(Outcome.Result.PRECONDITION_FAILED, Outcome.Result.NOT_APPLIED);
+    }
+  }
+
+  @Test
   void changesByOthersPrevail() throws SQLException {
     try (H2Store store = new H2Store(directory);
         Storage storage = store.open()) {

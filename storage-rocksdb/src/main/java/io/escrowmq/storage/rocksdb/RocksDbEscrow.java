@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +113,24 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
             return found.size() < limit;
           });
       return found;
+    });
+  }
+
+  @Override
+  public Optional<Sizes> sizes() {
+    return Optional.of(this::sizesOf);
+  }
+
+  private Map<HoldId, Integer> sizesOf(List<HoldId> ids) {
+    return database.withSnapshot(snapshotView -> {
+      Map<HoldId, Integer> sizes = new HashMap<>();
+      for (HoldId id : ids) {
+        byte[] row = snapshotView.get(StoreFamily.HOLDS, RowKeys.id(id));
+        if (row != null) {
+          sizes.put(id, RocksDbHoldRow.decode(id, row).bodyBytes());
+        }
+      }
+      return sizes;
     });
   }
 }

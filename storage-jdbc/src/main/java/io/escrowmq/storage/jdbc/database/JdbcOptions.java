@@ -67,7 +67,10 @@ public record JdbcOptions(
       StorageOption.number(
           "reader-connections", 8, "Maximum number of connections for reads; writes use one more.");
   private static final StorageOption GROUP_BYTES =
-      StorageOption.size("group-bytes", 4 * MIB, "Maximum message bytes that share one commit.");
+      StorageOption.size(
+          "group-bytes",
+          4 * MIB,
+          "Maximum message bytes that share one commit, including the bodies of held messages that the commit decides.");
   private static final StorageOption PENDING_BYTES =
       StorageOption.size("pending-bytes", 64 * MIB, "Memory for sends that wait for the database.");
   private static final StorageOption WRITE_DEADLINE =

@@ -1,6 +1,7 @@
 package io.escrowmq.storage.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
@@ -13,14 +14,17 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.jdbc.CuttingProxy.Cut;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -116,7 +120,33 @@ class CommitInDoubtIT {
               .join();
 
       assertThat(proxy.cuts()).isEqualTo(2);
-      assertThat(storage.escrow().get(id).isPresent()).isEqualTo(acknowledged);
+      assertThat(storage.escrow().get(id).isPresent()).isEqualTo(acknowledged).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void theOutcomeIsReportedEvenIfTheOutageOutlastsTheWait(Cut cut) throws Exception {
+    String url = PostgresServer.urlFor(directory);
+    int serverPort = URI.create(url.substring("jdbc:".length())).getPort();
+    try (CuttingProxy proxy = new CuttingProxy(serverPort);
+        Storage storage = open(url.replace(":" + serverPort + "/", ":" + proxy.port() + "/"), 0)) {
+      HoldId id = new HoldId(1, 7);
+      proxy.refuseConnections(true);
+      proxy.cut(cut);
+      CompletableFuture<Boolean> applied = new CompletableFuture<>();
+      CompletableFuture<WriteReceipt> waited =
+          Receipts.whenSettled(
+              storage.write(WriteBatch.of(hold(id, "half"))),
+              (receipt, _) -> applied.complete(receipt != null));
+      assertThatThrownBy(waited::join).hasCauseInstanceOf(StorageException.Unavailable.class);
+      assertThat(applied).isNotDone();
+
+      proxy.refuseConnections(false);
+      boolean committed = cut == Cut.AFTER_THE_SERVER_DID_IT;
+      assertThat(applied.get(90, TimeUnit.SECONDS)).isEqualTo(committed);
+      assertThat(apply(storage, hold(id, "half")))
+          .isEqualTo(committed ? Outcome.Result.ALREADY_HELD : Outcome.Result.APPLIED);
     }
   }
 
@@ -143,11 +173,23 @@ class CommitInDoubtIT {
   }
 
   private Storage open(String url) {
+    return open(url, 15_000);
+  }
+
+  private Storage open(String url, long inDoubtTimeoutMs) {
     return new JdbcStorageProvider()
         .open(
             StorageSettings.defaults(directory)
                 .withOptions(
-                    Map.of("url", url, "retention-interval-ms", "0", "write-deadline-ms", "60000")),
+                    Map.of(
+                        "url",
+                        url,
+                        "retention-interval-ms",
+                        "0",
+                        "write-deadline-ms",
+                        "60000",
+                        "in-doubt-timeout-ms",
+                        Long.toString(inDoubtTimeoutMs))),
             StorageContext.system());
   }
 }

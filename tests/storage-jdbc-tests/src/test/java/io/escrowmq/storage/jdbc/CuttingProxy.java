@@ -34,6 +34,7 @@ final class CuttingProxy implements AutoCloseable {
   private final Queue<Cut> next = new ConcurrentLinkedQueue<>();
   private final AtomicInteger cuts = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
+  private volatile boolean refusing;
 
   /** What happens at the next COMMIT. */
   enum Cut {
@@ -57,6 +58,11 @@ final class CuttingProxy implements AutoCloseable {
     next.add(cut);
   }
 
+  /** Sets whether new connections are closed at once. */
+  void refuseConnections(boolean refuse) {
+    refusing = refuse;
+  }
+
   /** How often a client has asked for a response, with a Sync or a simple query. */
   int requests() {
     return requests.get();
@@ -76,6 +82,10 @@ final class CuttingProxy implements AutoCloseable {
     try {
       while (true) {
         Socket client = listening.accept();
+        if (refusing) {
+          client.close();
+          continue;
+        }
         Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
         client.setTcpNoDelay(true);
         server.setTcpNoDelay(true);
