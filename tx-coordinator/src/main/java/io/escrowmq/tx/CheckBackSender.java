@@ -7,10 +7,12 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.TransactionStateMachine.CheckStep;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
@@ -285,11 +287,17 @@ final class CheckBackSender {
       throw e;
     }
     track(
-        action.whenComplete((_, _) -> {
-          inFlight.remove(handle, ticket);
-          inFlight.remove(handle, ticket.whileRecording());
-        }));
+        action.whenComplete((_, failure) ->
+            LateOutcome.of(failure)
+                .ifPresentOrElse(
+                    late -> late.whenKnown((_, _) -> finish(handle, ticket)),
+                    () -> finish(handle, ticket))));
     return VisitResult.HANDLED;
+  }
+
+  private void finish(TxHandle handle, Ticket ticket) {
+    inFlight.remove(handle, ticket);
+    inFlight.remove(handle, ticket.whileRecording());
   }
 
   private Ticket writeTicket(long nowMs) {
@@ -299,17 +307,19 @@ final class CheckBackSender {
   private CompletionStage<Void> park(CheckStep.Park park, long nowMs) {
     TransactionSpans spans = events.spans();
     List<TracedMessage> traced = spans.messagesOf(park.handle());
-    return write(park.batch())
-        .thenAccept(receipt -> {
-          onAttributesChanged.accept(park.handle());
-          if (receipt.applied()) {
-            events.parked(park);
-            spans.record(
-                new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
-                traced,
-                nowMs);
-          }
-        });
+    return Receipts.whenSettled(
+            write(park.batch()),
+            (receipt, _) -> {
+              onAttributesChanged.accept(park.handle());
+              if (receipt != null && receipt.applied()) {
+                events.parked(park);
+                spans.record(
+                    new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
+                    traced,
+                    nowMs);
+              }
+            })
+        .thenAccept(_ -> {});
   }
 
   private CompletionStage<Void> rollBack(CheckStep.GiveUp giveUp) {
@@ -388,17 +398,18 @@ final class CheckBackSender {
     }
     HoldAttributes next = due.attributes().withCheckSent(clientId, nowMs);
     WriteBatch batch = stateMachine.afterCheckSent(due, next, after, nowMs);
-    return write(batch)
-        .whenComplete((receipt, error) -> {
-          onAttributesChanged.accept(due.handle());
-          if (error != null) {
-            // The write may or may not have succeeded, so the same attempt number may be sent
-            // twice.
-            scheduleAt(request, nowMs + RETRY_PAUSE_MS);
-          } else if (receipt.applied()) {
-            scheduleAt(request, TransactionStateMachine.wakeAtMs(batch));
-          }
-        })
+    return Receipts.whenSettled(
+            write(batch),
+            (receipt, _) -> {
+              onAttributesChanged.accept(due.handle());
+              if (receipt == null) {
+                // The write may or may not have succeeded, so the same attempt number may be sent
+                // twice.
+                scheduleAt(request, nowMs + RETRY_PAUSE_MS);
+              } else if (receipt.applied()) {
+                scheduleAt(request, TransactionStateMachine.wakeAtMs(batch));
+              }
+            })
         .thenAccept(_ -> {});
   }
 

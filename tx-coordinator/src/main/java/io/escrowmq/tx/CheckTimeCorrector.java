@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,9 +94,8 @@ final class CheckTimeCorrector {
       return stateMachine
           .corrected(entry, current, nowMs)
           .map(batch ->
-              storage
-                  .write(batch)
-                  .thenAccept(receipt -> written(entry, batch, receipt))
+              Receipts.whenSettled(
+                      storage.write(batch), (receipt, _) -> written(entry, batch, receipt))
                   .exceptionally(error -> {
                     events.checkError(
                         "A check-back could not be rescheduled after the clock was set back",
@@ -114,10 +114,10 @@ final class CheckTimeCorrector {
     }
   }
 
-  private void written(HoldEntry entry, WriteBatch batch, WriteReceipt receipt) {
+  private void written(HoldEntry entry, WriteBatch batch, @Nullable WriteReceipt receipt) {
     TxHandle handle = TxHandle.of(entry.id()).orElseThrow();
     onAttributesChanged.accept(handle);
-    if (receipt.applied()) {
+    if (receipt != null && receipt.applied()) {
       String group = HoldAttributes.decode(entry.attributes()).orElseThrow().producerGroup();
       schedule.add(group, handle, TransactionStateMachine.wakeAtMs(batch));
     }

@@ -3,6 +3,7 @@ package io.escrowmq.tx;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -54,7 +55,10 @@ public final class DecisionLoop {
     /** Completes the request with a value. */
     record Complete<R>(R value) implements Step<R> {}
 
-    /** Writes a batch, and derives the next step from its receipt. */
+    /**
+     * Writes a batch, and derives the next step from its receipt. The function also gets a receipt
+     * that arrives after the deadline, and must not block; its step is then dropped.
+     */
     record Write<R>(WriteBatch batch, Function<WriteReceipt, Step<R>> then) implements Step<R> {}
 
     /**
@@ -134,9 +138,8 @@ public final class DecisionLoop {
     return switch (step) {
       case Step.Complete<R> complete -> CompletableFuture.completedFuture(complete.value());
       case Step.Write<R> write ->
-          writer
-              .apply(write.batch())
-              .thenCompose(receipt -> execute(write.then().apply(receipt), reader, rules, tries));
+          Receipts.follow(GuardedStages.guarded(() -> writer.apply(write.batch())), write.then())
+              .thenCompose(next -> execute(next, reader, rules, tries));
       case Step.Retry<R> retry ->
           tries < retry.maxAttempts()
               ? readAndDecide(reader, rules, tries + 1)

@@ -9,6 +9,7 @@ import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 
 /**
@@ -65,8 +66,13 @@ final class HandleGenerator {
     return prefixed(key, toHandle(macOf(MULTI_MESSAGE_DOMAIN, producerGroup, key).doFinal()));
   }
 
-  /** Returns the hold id of a message in a multi-message transaction. */
-  HoldId member(TxHandle transaction, int sequence) {
+  /**
+   * Returns the hold id of a message in a multi-message transaction.
+   *
+   * @param generation 0, unless the store still has that id from a forgotten transaction with the
+   *     same key
+   */
+  HoldId member(TxHandle transaction, int sequence, int generation) {
     Mac mac = macOf(MEMBER_DOMAIN);
     mac.update(
         ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
@@ -74,7 +80,16 @@ final class HandleGenerator {
             .putLong(transaction.b())
             .putInt(sequence)
             .flip());
+    if (generation > 0) {
+      mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(generation).flip());
+    }
     return toHandle(mac.doFinal()).holdId();
+  }
+
+  /** Returns the hold ids of a transaction's messages, in sequence order. */
+  Stream<HoldId> members(TxHandle transaction, MultiMessageRows.Register register) {
+    return register.members().entrySet().stream()
+        .map(it -> member(transaction, it.getKey(), it.getValue().generation()));
   }
 
   /** Returns a random handle, for a message without a unique key. */

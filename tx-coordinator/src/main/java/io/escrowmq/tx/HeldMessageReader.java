@@ -46,7 +46,8 @@ public final class HeldMessageReader {
         members.read(handle).members().tailMap(from).entrySet()) {
       Optional<Message> message =
           parts.size() < contents && bytes < MAX_BYTES
-              ? read(handleGenerator.member(handle, member.getKey()))
+              ? read(
+                  handleGenerator.member(handle, member.getKey(), member.getValue().generation()))
               : Optional.empty();
       bytes += message.map(Message::size).orElse(0);
       parts.add(
@@ -65,8 +66,8 @@ public final class HeldMessageReader {
    * multi-message transactions.
    */
   Optional<HoldId> firstWith(TxHandle transaction, String key) {
-    return members.read(transaction).members().keySet().stream()
-        .map(sequence -> handleGenerator.member(transaction, sequence))
+    return handleGenerator
+        .members(transaction, members.read(transaction))
         .filter(id -> read(id).filter(message -> message.keys().contains(key)).isPresent())
         .findFirst();
   }

@@ -1,6 +1,9 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.spi.storage.LateOutcome;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.requests.TxHandle;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not
  * wait for each other. The ordering only avoids write conflicts and retries: correctness comes from
- * the store's preconditions, which also work between servers. Thread-safe.
+ * the store's preconditions, which also work between servers. While an action's write is overdue,
+ * the transaction's further actions are refused, because they would overlap with the effects of
+ * that write. Thread-safe.
  */
 final class KeyedSerialExecutor {
 
   private final ConcurrentHashMap<TxHandle, Task<?>> last = new ConcurrentHashMap<>();
+
+  private final Set<TxHandle> overdue = ConcurrentHashMap.newKeySet();
 
   private record Task<T>(Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {}
 
@@ -42,14 +49,22 @@ final class KeyedSerialExecutor {
   }
 
   private <T> void run(TxHandle handle, Task<T> task) {
-    GuardedStages.guarded(task.action())
-        .whenComplete((value, failure) -> {
-          last.remove(handle, task);
-          if (failure != null) {
-            task.result().completeExceptionally(failure);
-          } else {
-            task.result().complete(value);
-          }
-        });
+    CompletionStage<T> running =
+        overdue.contains(handle)
+            ? CompletableFuture.failedFuture(Receipts.behindOverdueWrite())
+            : GuardedStages.guarded(task.action());
+    running.whenComplete((value, failure) -> {
+      LateOutcome.of(failure)
+          .ifPresent(late -> {
+            overdue.add(handle);
+            late.whenKnown((_, _) -> overdue.remove(handle));
+          });
+      last.remove(handle, task);
+      if (failure != null) {
+        task.result().completeExceptionally(failure);
+      } else {
+        task.result().complete(value);
+      }
+    });
   }
 }

@@ -35,9 +35,13 @@ record MessageAddition(
     return new MessageAddition(
         opening,
         message,
-        new MultiMessageRows.Member(message.queue(), message.deliverAtMs(), digest(message)),
+        new MultiMessageRows.Member(message.queue(), message.deliverAtMs(), digest(message), 0),
         key.map(it -> OrderingState.hash(message.queue().topic(), it)),
         new CompletableFuture<>());
+  }
+
+  MessageAddition nextGeneration() {
+    return new MessageAddition(opening, message, member.nextGeneration(), key, outcome);
   }
 
   int sequence() {

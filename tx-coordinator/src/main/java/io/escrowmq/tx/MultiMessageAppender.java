@@ -5,14 +5,12 @@ import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.JointServices.OpenRequest;
 import io.escrowmq.spi.protocol.JointServices.Opened;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
-import io.escrowmq.spi.storage.HeldMessage;
-import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.HeapScaling;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.MultiMessageRows.Register;
 import io.escrowmq.tx.requests.BodyFingerprint;
@@ -70,8 +68,11 @@ final class MultiMessageAppender {
    */
   private record AddState(TransactionState known, Register register, Set<Integer> repeated) {}
 
-  /** The messages of one write, and the register after that write. */
-  private record Attempt(List<MessageAddition> additions, Register after, long startMs) {}
+  /**
+   * The messages of one write, the register's version before that write, and the register after it.
+   */
+  private record Attempt(
+      List<MessageAddition> additions, long version, Register after, long startMs) {}
 
   MultiMessageAppender(
       Storage storage,
@@ -102,9 +103,7 @@ final class MultiMessageAppender {
     long nowMs = effects.time().nowMs();
     HalfMessage half = anchorOf(request, nowMs);
     TransactionStateMachine.Held held = holdAnchor(half, handle, nowMs);
-    return storage
-        .write(held.batch())
-        .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
+    return writeAnchor(half, held, held.batch());
   }
 
   /**
@@ -156,14 +155,16 @@ final class MultiMessageAppender {
     HalfMessage half = anchorOf(request, attempt.startMs());
     TransactionStateMachine.Held held =
         holdAnchor(half, transactionOf(additions), attempt.startMs());
-    WriteBatch first =
-        batches.add(attempt.additions(), Mutation.Require.ABSENT, attempt.after().ordering());
+    WriteBatch first = batchOf(attempt);
+    CompletionStage<Opened> anchor =
+        writeAnchor(half, held, new WriteBatch(held.batch().mutations(), Optional.empty(), true));
     return storage
-        .write(new WriteBatch(held.batch().mutations(), Optional.empty(), true))
-        .thenCompose(receipt -> opened(half, held, receipt.outcome(0)))
+        .write(first)
+        .whenComplete((_, failure) ->
+            Receipts.followLate(failure, receipt -> added(attempt, receipt, Optional.empty())))
         .thenCombine(
-            storage.write(first),
-            (opened, receipt) ->
+            anchor,
+            (receipt, opened) ->
                 added(
                     attempt,
                     receipt,
@@ -190,14 +191,25 @@ final class MultiMessageAppender {
         transaction -> MultiMessageBatches.anchor(request, transaction, nowMs));
   }
 
+  private CompletionStage<Opened> writeAnchor(
+      HalfMessage half, TransactionStateMachine.Held held, WriteBatch batch) {
+    return Receipts.follow(
+            storage.write(batch),
+            receipt -> {
+              if (receipt.outcome(0).result() == Outcome.Result.APPLIED) {
+                effects.held(held);
+              }
+              return receipt.outcome(0);
+            })
+        .thenCompose(outcome -> opened(half, held, outcome));
+  }
+
   private CompletionStage<Opened> opened(
       HalfMessage half, TransactionStateMachine.Held held, Outcome outcome) {
     String key = half.uniqueKey().orElseThrow();
     return switch (outcome.result()) {
-      case APPLIED -> {
-        effects.held(held);
-        yield CompletableFuture.completedFuture(new Opened(held.txHandle().toString(), false));
-      }
+      case APPLIED ->
+          CompletableFuture.completedFuture(new Opened(held.txHandle().toString(), false));
       case ALREADY_HELD -> loop.read(() -> found(half, held.txHandle()));
       case ALREADY_RELEASED -> throw MultiMessageErrors.decided(key, Decision.COMMIT);
       case ALREADY_DISCARDED -> throw MultiMessageErrors.decided(key, Decision.ROLLBACK);
@@ -232,31 +244,25 @@ final class MultiMessageAppender {
     // An earlier attempt may have been applied although its write failed.
     releaser.update(transaction, register);
     Set<Integer> repeated = new HashSet<>();
-    SortedMap<Integer, MultiMessageRows.Member> members = new TreeMap<>();
     for (MessageAddition addition : additions) {
       MultiMessageRows.Member same = register.members().get(addition.sequence());
-      if (same == null) {
-        continue;
+      if (same != null && repeats(addition, same)) {
+        repeated.add(addition.sequence());
       }
-      heldMember(addition.message())
-          .ifPresent(held -> {
-            members.put(addition.sequence(), same);
-            if (same.digest().equals(addition.member().digest())
-                || RepeatedAddCheck.repeats(addition.message(), held.message())) {
-              repeated.add(addition.sequence());
-            }
-          });
     }
-    return new AddState(
-        known, new Register(register.version(), register.ordering(), members), repeated);
+    return new AddState(known, register, repeated);
   }
 
-  /** A message's row does not prove its hold, because {@link #refuse} may have failed. */
-  private Optional<HeldMessage> heldMember(MultiMessageEntry message) {
-    return storage
-        .escrow()
-        .get(handleGenerator.member(message.transaction(), message.sequence()))
-        .filter(held -> held.entry().kind() == HoldKind.MEMBER);
+  private boolean repeats(MessageAddition addition, MultiMessageRows.Member stored) {
+    MultiMessageEntry message = addition.message();
+    return stored.digest().equals(addition.member().digest())
+        || storage
+            .escrow()
+            .get(
+                handleGenerator.member(
+                    message.transaction(), message.sequence(), stored.generation()))
+            .filter(held -> RepeatedAddCheck.repeats(message, held.message()))
+            .isPresent();
   }
 
   private Step<Boolean> nextStep(List<MessageAddition> additions, AddState state) {
@@ -284,11 +290,15 @@ final class MultiMessageAppender {
     long version = state.register().version();
     Optional<TransactionState.Open> cacheable =
         version == Register.UNREAD ? Optional.of(anchor) : Optional.empty();
-    return attempt.additions().isEmpty()
-        ? DONE
-        : new Step.Write<>(
-            batches.add(attempt.additions(), version, attempt.after().ordering()),
-            receipt -> added(attempt, receipt, cacheable));
+    return attempt.additions().isEmpty() ? DONE : write(attempt, cacheable);
+  }
+
+  private Step<Boolean> write(Attempt attempt, Optional<TransactionState.Open> cacheable) {
+    return new Step.Write<>(batchOf(attempt), receipt -> added(attempt, receipt, cacheable));
+  }
+
+  private WriteBatch batchOf(Attempt attempt) {
+    return batches.add(attempt.additions(), attempt.version(), attempt.after().ordering());
   }
 
   /**
@@ -315,7 +325,10 @@ final class MultiMessageAppender {
       }
     }
     return new Attempt(
-        selected, new Register(Register.UNREAD, ordering, members), effects.time().nowMs());
+        selected,
+        before.version(),
+        new Register(Register.UNREAD, ordering, members),
+        effects.time().nowMs());
   }
 
   /**
@@ -327,14 +340,19 @@ final class MultiMessageAppender {
       Attempt attempt, WriteReceipt receipt, Optional<TransactionState.Open> cacheable) {
     List<MessageAddition> additions = attempt.additions();
     TxHandle transaction = transactionOf(additions);
-    if (!receipt.applied()) {
+    if (MultiMessageBatches.isStale(receipt, additions.size())) {
       return MultiMessageCoordinator.retry(transaction);
     }
-    releaser.update(transaction, attempt.after());
+    if (receipt.applied()) {
+      releaser.update(transaction, attempt.after());
+    }
     List<MessageAddition> notHeld = new ArrayList<>();
     for (int i = 0; i < additions.size(); i++) {
       MessageAddition addition = additions.get(i);
-      if (MultiMessageBatches.isHeld(receipt, i, additions.size())) {
+      if (MultiMessageBatches.isIdUsed(receipt, i, additions.size())) {
+        // The id belongs to a message of a forgotten transaction with the same key.
+        notHeld.add(addition.nextGeneration());
+      } else if (receipt.applied()) {
         effects.spans().added(addition.message(), attempt.startMs());
         addition.outcome().complete(new Added(addition.member().queue().queue(), false));
       } else {
@@ -342,30 +360,14 @@ final class MultiMessageAppender {
       }
     }
     if (!notHeld.isEmpty()) {
-      return refuse(transaction, notHeld);
+      long version = receipt.applied() ? Register.UNREAD : attempt.version();
+      return write(
+          new Attempt(notHeld, version, attempt.after(), attempt.startMs()), Optional.empty());
     }
     if (cacheable.isPresent() && attempt.after().members().size() <= MAX_CACHED_MESSAGES) {
       cache.put(transaction, new CachedTransaction(cacheable.get(), attempt.after()));
     }
     return DONE;
-  }
-
-  /**
-   * Removes the rows of messages whose hold ids are taken. That happens if a forgotten transaction
-   * had the same key, and the store still remembers one of its delayed messages.
-   */
-  private static Step<Boolean> refuse(TxHandle transaction, List<MessageAddition> notHeld) {
-    return new Step.Write<>(
-        MultiMessageBatches.remove(transaction, sequencesOf(notHeld)),
-        _ -> {
-          for (MessageAddition addition : notHeld) {
-            addition
-                .outcome()
-                .completeExceptionally(
-                    MultiMessageErrors.keyUsed(transaction.toString(), addition.sequence()));
-          }
-          return DONE;
-        });
   }
 
   private static TxHandle transactionOf(List<MessageAddition> additions) {

@@ -111,6 +111,11 @@ final class MultiMessageBatches {
   WriteBatch add(List<MessageAddition> additions, long registerVersion, OrderingState ordering) {
     TxHandle transaction = additions.getFirst().message().transaction();
     List<Mutation> batch = preconditions(transaction, registerVersion);
+    List<HoldId> ids =
+        additions.stream()
+            .map(it -> handleGenerator.member(transaction, it.sequence(), it.member().generation()))
+            .toList();
+    ids.forEach(id -> batch.add(Mutation.Require.unused(id)));
     batch.add(putRegister(transaction, ordering));
     for (MessageAddition addition : additions) {
       batch.add(
@@ -119,10 +124,11 @@ final class MultiMessageBatches {
               MultiMessageRows.memberKey(transaction, addition.sequence()),
               addition.member().encode()));
     }
-    for (MessageAddition addition : additions) {
+    for (int i = 0; i < ids.size(); i++) {
+      MessageAddition addition = additions.get(i);
       batch.add(
           new Mutation.Hold(
-              handleGenerator.member(transaction, addition.sequence()),
+              ids.get(i),
               addition.message().queue(),
               addition.message().message(),
               HoldKind.MEMBER,
@@ -132,13 +138,28 @@ final class MultiMessageBatches {
     return new WriteBatch(batch, Optional.empty());
   }
 
+  /** Whether a batch of {@link #add} has failed because the anchor or the register has changed. */
+  static boolean isStale(WriteReceipt receipt, int count) {
+    return !receipt.applied()
+        && receipt.outcomes().subList(0, firstIdPrecondition(receipt, count)).stream()
+            .anyMatch(it -> it.result() != Outcome.Result.NOT_APPLIED);
+  }
+
   /**
-   * Whether an applied batch of {@link #add} with {@code count} messages has created the hold at
-   * the index.
+   * Whether a batch of {@link #add} with {@code count} messages has found the hold id at the index
+   * in use.
    */
-  static boolean isHeld(WriteReceipt receipt, int index, int count) {
-    return receipt.outcome(receipt.outcomes().size() - count + index).result()
-        == Outcome.Result.APPLIED;
+  static boolean isIdUsed(WriteReceipt receipt, int index, int count) {
+    return receipt.applied()
+        ? receipt.outcome(receipt.outcomes().size() - count + index).result()
+            != Outcome.Result.APPLIED
+        : receipt.outcome(firstIdPrecondition(receipt, count) + index).result()
+            != Outcome.Result.NOT_APPLIED;
+  }
+
+  /** Each message has a precondition, a row and a hold, and the register has one row. */
+  private static int firstIdPrecondition(WriteReceipt receipt, int count) {
+    return receipt.outcomes().size() - 3 * count - 1;
   }
 
   private static List<Mutation> preconditions(TxHandle transaction, long registerVersion) {
@@ -161,15 +182,9 @@ final class MultiMessageBatches {
     return new Mutation.Delete(MultiMessageRows.TABLE, MultiMessageRows.registerKey(transaction));
   }
 
-  private static Mutation deleteMember(TxHandle transaction, int sequence) {
+  static Mutation deleteMember(TxHandle transaction, int sequence) {
     return new Mutation.Delete(
         MultiMessageRows.TABLE, MultiMessageRows.memberKey(transaction, sequence));
-  }
-
-  /** Returns the batch that deletes the rows of messages that could not be held. */
-  static WriteBatch remove(TxHandle transaction, List<Integer> sequences) {
-    return new WriteBatch(
-        sequences.stream().map(it -> deleteMember(transaction, it)).toList(), Optional.empty());
   }
 
   /** Returns the sequence numbers that a commit names but that were never added. */
@@ -202,7 +217,7 @@ final class MultiMessageBatches {
     register
         .members()
         .forEach((sequence, member) -> {
-          HoldId id = handleGenerator.member(transaction, sequence);
+          HoldId id = handleGenerator.member(transaction, sequence, member.generation());
           if (!isCommitted(request, sequence)) {
             Collections.addAll(
                 batch, new Mutation.Discard(id), deleteMember(transaction, sequence));
@@ -238,13 +253,17 @@ final class MultiMessageBatches {
     WriteBatch.Builder batch = WriteBatch.builder().patient(true);
     for (ReleaseOrder.Entry entry : transactions) {
       for (ReleaseOrder.WaitingMessage message : entry.messages()) {
-        HoldId id = handleGenerator.member(entry.handle(), message.sequence());
+        HoldId id = idOf(entry, message);
         batch.add(release(id, entry.handle(), message.sequence(), message.deliverAtMs(), nowMs));
         batch.add(deleteMember(entry.handle(), message.sequence()));
       }
       batch.add(deleteRegister(entry.handle()));
     }
     return batch.build();
+  }
+
+  HoldId idOf(ReleaseOrder.Entry entry, ReleaseOrder.WaitingMessage message) {
+    return handleGenerator.member(entry.handle(), message.sequence(), message.generation());
   }
 
   private static Mutation release(
@@ -292,6 +311,9 @@ final class MultiMessageBatches {
         .forEach((sequence, member) -> {
           Map<String, Object> hold = new LinkedHashMap<>();
           hold.put("sequence", sequence);
+          if (member.generation() > 0) {
+            hold.put("generation", member.generation());
+          }
           hold.put("queue", member.queue().toString());
           hold.put("deliverAt", member.deliverAtMs());
           hold.put(

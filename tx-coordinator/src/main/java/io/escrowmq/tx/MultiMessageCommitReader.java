@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.tx.audit.AuditReader;
 import io.escrowmq.tx.requests.TxHandle;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,41 +45,65 @@ final class MultiMessageCommitReader {
    */
   List<Placed> of(TxHandle transaction) {
     return recorded(transaction)
-        .map(numbers -> numbers.map(number -> placed(transaction, number)))
+        .map(members -> members.map(member -> placed(transaction, member)))
         .orElseGet(() ->
             IntStream.range(0, JointServices.MAX_MESSAGES)
-                .mapToObj(number -> found(transaction, number))
+                .mapToObj(number -> found(transaction, newest(transaction, number)))
                 .flatMap(Optional::stream))
         .toList();
   }
 
-  private Optional<Stream<Integer>> recorded(TxHandle transaction) {
+  private record MemberKey(int sequence, int generation) {}
+
+  private MemberKey newest(TxHandle transaction, int sequence) {
+    int generation = 0;
+    while (isKnown(transaction, sequence, generation + 1)) {
+      generation++;
+    }
+    return new MemberKey(sequence, generation);
+  }
+
+  private boolean isKnown(TxHandle transaction, int sequence, int generation) {
+    return storage
+            .escrow()
+            .status(handleGenerator.member(transaction, sequence, generation))
+            .state()
+        != HoldStatus.State.UNKNOWN;
+  }
+
+  private Optional<Stream<MemberKey>> recorded(TxHandle transaction) {
     String id = transaction.toString();
     return audit.byKey(id, MAX_RECORDS, Optional.empty()).records().stream()
         .filter(record -> record.handle().equals(id) && record.decision().isPresent())
         .findFirst()
         .map(record ->
             record.more().get("holds") instanceof List<?> holds
-                ? holds.stream().flatMap(MultiMessageCommitReader::committed).sorted()
+                ? holds.stream()
+                    .flatMap(MultiMessageCommitReader::committed)
+                    .sorted(Comparator.comparingInt(MemberKey::sequence))
                 : Stream.of());
   }
 
-  private static Stream<Integer> committed(Object hold) {
+  private static Stream<MemberKey> committed(Object hold) {
     return hold instanceof Map<?, ?> fields
             && Decision.COMMIT.name().equals(fields.get("decision"))
             && fields.get("sequence") instanceof Number sequence
-        ? Stream.of(sequence.intValue())
+        ? Stream.of(
+            new MemberKey(
+                sequence.intValue(),
+                fields.get("generation") instanceof Number generation ? generation.intValue() : 0))
         : Stream.of();
   }
 
-  private Placed placed(TxHandle transaction, int sequence) {
+  private Placed placed(TxHandle transaction, MemberKey member) {
     // A committed message that is neither released nor held was recalled while it waited for its
     // delivery time.
-    return found(transaction, sequence).orElse(new Placed(sequence, -1, 0));
+    return found(transaction, member).orElse(new Placed(member.sequence(), -1, 0));
   }
 
-  private Optional<Placed> found(TxHandle transaction, int sequence) {
-    HoldId id = handleGenerator.member(transaction, sequence);
+  private Optional<Placed> found(TxHandle transaction, MemberKey member) {
+    int sequence = member.sequence();
+    HoldId id = handleGenerator.member(transaction, sequence, member.generation());
     HoldStatus status = storage.escrow().status(id);
     return switch (status.state()) {
       case RELEASED -> Optional.of(new Placed(sequence, status.queueOffset(), 0));

@@ -14,7 +14,7 @@ import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
-import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -67,8 +67,9 @@ public final class MultiMessageCoordinator {
   private final UndecidedKeyScanner keyScanner;
 
   /**
-   * The ordered transactions whose decision failed, but may have been applied. A decided
-   * transaction gets no check-back, so it would block its keys unless it is read again.
+   * The ordered transactions whose decision failed on an engine that reports no {@link
+   * LateOutcome}, but may have been applied. A decided transaction gets no check-back, so it would
+   * block its keys unless it is read again.
    */
   private final Set<TxHandle> inDoubt = ConcurrentHashMap.newKeySet();
 
@@ -87,7 +88,7 @@ public final class MultiMessageCoordinator {
     this.rows = new MultiMessageRows(storage);
     this.committed = new MultiMessageCommitReader(storage, handleGenerator);
     this.loop = loop;
-    this.releaser = new OrderedReleaser(storage, batches, effects, events);
+    this.releaser = new OrderedReleaser(storage, batches, effects, events, loop);
     this.appender =
         new MultiMessageAppender(storage, handleGenerator, stateMachine, effects, loop, releaser);
     this.batcher = new AdditionBatcher(serialExecutor, appender);
@@ -170,16 +171,13 @@ public final class MultiMessageCoordinator {
                 .takeCached(handle)
                 .filter(_ -> !events.spans().needsLoad(handle))
                 .map(it ->
-                    loop.run(
-                        new EndState(it.anchor(), it.register(), List.of(), List.of()),
-                        read,
-                        rules))
+                    loop.run(new EndState(it.anchor(), it.register(), List.of()), read, rules))
                 .orElseGet(() -> loop.run(read, rules))
                 .whenComplete((_, failure) -> markIfInDoubt(handle, failure)));
   }
 
   private void markIfInDoubt(TxHandle handle, @Nullable Throwable failure) {
-    if (failure != null && releaser.order().contains(handle)) {
+    if (failure != null && LateOutcome.of(failure).isEmpty() && releaser.order().contains(handle)) {
       inDoubt.add(handle);
     }
   }
@@ -290,13 +288,9 @@ public final class MultiMessageCoordinator {
    *
    * @param register the messages that were added; empty once they are released or discarded
    * @param placed for a repeated commit that names its messages, the messages that were committed
-   * @param foreign the sequence numbers whose holds belong to an earlier transaction
    */
   private record EndState(
-      TransactionState known,
-      MultiMessageRows.Register register,
-      List<Placed> placed,
-      List<Integer> foreign) {}
+      TransactionState known, MultiMessageRows.Register register, List<Placed> placed) {}
 
   private EndState readState(DecisionRequest request) {
     // Read the list of added messages first. The decision's batch requires that list's version, and
@@ -312,30 +306,7 @@ public final class MultiMessageCoordinator {
         request.named().isPresent()
             && request.decision().equals(Optional.of(Decision.COMMIT))
             && known.equals(new TransactionState.Decided(Decision.COMMIT));
-    return new EndState(
-        known,
-        register,
-        compared ? committed.of(request.handle()) : List.of(),
-        known instanceof TransactionState.Open ? foreignMembers(request, register) : List.of());
-  }
-
-  /**
-   * Finds the rows whose hold is a delayed message of a forgotten transaction with the same key.
-   * Such a row remains if the cleanup after a refused addition fails. The messages that a commit
-   * names were acknowledged, and so need no read.
-   */
-  private List<Integer> foreignMembers(
-      DecisionRequest request, MultiMessageRows.Register register) {
-    return register.members().keySet().stream()
-        .filter(sequence ->
-            request.named().isEmpty() || !MultiMessageBatches.isCommitted(request, sequence))
-        .filter(sequence ->
-            storage
-                .escrow()
-                .get(batches.handleGenerator().member(request.handle(), sequence))
-                .filter(held -> held.entry().kind() != HoldKind.MEMBER)
-                .isPresent())
-        .toList();
+    return new EndState(known, register, compared ? committed.of(request.handle()) : List.of());
   }
 
   private Step<Ended> end(DecisionRequest request, EndState endState, int tries) {
@@ -347,11 +318,7 @@ public final class MultiMessageCoordinator {
     if (!TransactionStateMachine.mayDecide(request, anchor)) {
       throw MultiMessageErrors.wrongGroup(id, request.producerGroup());
     }
-    if (!endState.foreign().isEmpty()) {
-      return new Step.Write<>(
-          MultiMessageBatches.remove(request.handle(), endState.foreign()),
-          _ -> retry(request.handle()));
-    }
+
     List<Integer> absent = MultiMessageBatches.absent(request, endState.register());
     if (!absent.isEmpty()) {
       return new Step.Complete<>(new Ended.Incomplete(absent));

@@ -55,19 +55,6 @@ final class MultiMessageErrors {
             + " message, repeat the request unchanged.");
   }
 
-  /**
-   * An earlier transaction with the same key is no longer retained, but one of its messages still
-   * is.
-   */
-  static BrokerException keyUsed(String transaction, int sequence) {
-    return new BrokerException(
-        ErrorCode.ILLEGAL_OPERATION,
-        ("the key of transaction %s was used before, and the store still retains message %s"
-                + " of the earlier transaction")
-            .formatted(transaction, sequence),
-        "Roll back, and begin again with a key that was never used.");
-  }
-
   static BrokerException badKey(String reason) {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER, reason, "Open the transaction with another key.");

@@ -29,7 +29,8 @@ import java.util.TreeMap;
  *       {@link OrderingState}. Adding a message rewrites this row, so the row's version in the
  *       store shows whether a decision saw all messages;
  *   <li>one row per message: the key is int64 a, int64 b, int32 sequence; the value is int8
- *       version, int64 deliver at, int32 queue, 16 bytes digest, then the topic in UTF-8.
+ *       version, int64 deliver at, int32 queue, 16 bytes digest, in version 2 int32 generation,
+ *       then the topic in UTF-8.
  * </ul>
  */
 final class MultiMessageRows {
@@ -37,6 +38,7 @@ final class MultiMessageRows {
   static final String TABLE = "tx-joint";
 
   private static final byte VERSION = 1;
+  private static final byte VERSION_WITH_GENERATION = 2;
   private static final int PAGE_ROWS = 1000;
   private static final int MAX_LOOKUPS = 16;
   private static final int DIGEST_BYTES = 16;
@@ -49,36 +51,48 @@ final class MultiMessageRows {
     this.storage = storage;
   }
 
-  record Member(QueueId queue, long deliverAtMs, Bytes digest) {
+  /** A message's row. The generation is part of the {@link HandleGenerator#member hold id}. */
+  record Member(QueueId queue, long deliverAtMs, Bytes digest, int generation) {
 
+    Member nextGeneration() {
+      return new Member(queue, deliverAtMs, digest, generation + 1);
+    }
+
+    /** Uses the oldest possible version, so that older servers can decide the transaction. */
     Bytes encode() {
       byte[] topic = queue.topic().getBytes(UTF_8);
-      return Bytes.wrap(
-          ByteBuffer.allocate(FIXED_BYTES + topic.length)
-              .put(VERSION)
+      ByteBuffer out =
+          ByteBuffer.allocate(FIXED_BYTES + (generation == 0 ? 0 : Integer.BYTES) + topic.length)
+              .put(generation == 0 ? VERSION : VERSION_WITH_GENERATION)
               .putLong(deliverAtMs)
               .putInt(queue.queue())
-              .put(digest.toArray())
-              .put(topic)
-              .array());
+              .put(digest.toArray());
+      if (generation > 0) {
+        out.putInt(generation);
+      }
+      return Bytes.wrap(out.put(topic).array());
     }
 
     private static Member decode(Bytes value) {
       ByteBuffer in = ByteBuffer.wrap(value.toArray());
       byte version = in.get();
-      if (version != VERSION) {
+      if (version != VERSION && version != VERSION_WITH_GENERATION) {
         throw new IllegalStateException(
             ("a message of a multi-message transaction was added by a newer version of this"
                     + " software (row version %s, supported up to %s): start that version to decide"
                     + " it")
-                .formatted(version, VERSION));
+                .formatted(version, VERSION_WITH_GENERATION));
       }
       long deliverAtMs = in.getLong();
       int queue = in.getInt();
       byte[] digest = new byte[DIGEST_BYTES];
       in.get(digest);
+      int generation = version == VERSION ? 0 : in.getInt();
       return new Member(
-          new QueueId(UTF_8.decode(in).toString(), queue), deliverAtMs, Bytes.wrap(digest));
+          new QueueId(UTF_8.decode(in).toString(), queue),
+          deliverAtMs,
+          Bytes.wrap(digest),
+          generation);
     }
   }
 
@@ -99,9 +113,10 @@ final class MultiMessageRows {
   /**
    * The register rows within one page of the table.
    *
+   * @param memberRows the number of rows of messages in the page
    * @param next the key after which the next page starts; empty on the last page
    */
-  record Page(Map<TxHandle, OrderingState> transactions, Optional<Bytes> next) {}
+  record Page(Map<TxHandle, OrderingState> transactions, int memberRows, Optional<Bytes> next) {}
 
   static Bytes registerKey(TxHandle transaction) {
     return TransactionStateMachine.rowKey(transaction.holdId());
@@ -178,6 +193,7 @@ final class MultiMessageRows {
     }
     return new Page(
         transactions,
+        rows.size() - transactions.size(),
         rows.size() < PAGE_ROWS ? Optional.empty() : Optional.of(rows.getLast().key()));
   }
 }

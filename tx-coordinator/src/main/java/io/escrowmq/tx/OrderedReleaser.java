@@ -1,10 +1,13 @@
 package io.escrowmq.tx;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.engine.HeapScaling;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.requests.TxHandle;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Releases the messages of committed transactions that had to wait in the {@link ReleaseOrder}. One
  * batch is in flight at a time, and covers many transactions. A batch is idempotent, so it is
- * repeated after any failure. Thread-safe and, except for its constructor, non-blocking.
+ * repeated after any failure. A transaction that the store refuses is postponed, and delays only
+ * its own keys. Thread-safe and, except for its constructor, non-blocking.
  */
 final class OrderedReleaser {
 
@@ -24,36 +28,49 @@ final class OrderedReleaser {
   private static final long MAX_ORDERED_MESSAGES = HeapScaling.scale(200_000);
 
   private static final int MAX_BATCH_MESSAGES = 256;
+  private static final long RETRY_PAUSE_MS = 5_000;
 
   private final Storage storage;
   private final MultiMessageBatches batches;
   private final TransactionEffects effects;
   private final TransactionEventReporter events;
+  private final DecisionLoop loop;
   private final ReleaseOrder order = new ReleaseOrder(MAX_ORDERED_MESSAGES);
 
   /** Completes when the current series of batches ends; null if no batch is in flight. */
   private @Nullable CompletableFuture<Boolean> running;
+
+  /** The transactions that the store has refused, with the steady time of their next attempt. */
+  private final Map<TxHandle, Long> postponed = new HashMap<>();
+
+  /** Halved after a refusal, until the refused transaction is alone in its batch. */
+  private int maxMessages = MAX_BATCH_MESSAGES;
 
   /** Loads the order from the store. Blocks. */
   OrderedReleaser(
       Storage storage,
       MultiMessageBatches batches,
       TransactionEffects effects,
-      TransactionEventReporter events) {
+      TransactionEventReporter events,
+      DecisionLoop loop) {
+    this.loop = loop;
     this.storage = storage;
     this.batches = batches;
     this.effects = effects;
     this.events = events;
     MultiMessageRows rows = new MultiMessageRows(storage);
     Optional<Bytes> after = Optional.empty();
+    long memberRows = 0;
     do {
       MultiMessageRows.Page page = rows.scan(after);
       page.transactions()
           .forEach((handle, state) ->
               order.update(
                   handle, state, state.isCommitted() ? rows.read(handle).members() : Map.of()));
+      memberRows += page.memberRows();
       after = page.next();
     } while (after.isPresent());
+    new MemberRowRepair(storage, batches.handleGenerator()).run(memberRows);
   }
 
   ReleaseOrder order() {
@@ -86,7 +103,7 @@ final class OrderedReleaser {
 
   private void writeAll(CompletableFuture<Boolean> done) {
     for (List<ReleaseOrder.Entry> next = nextOrStop(); !next.isEmpty(); next = nextOrStop()) {
-      CompletableFuture<?> written = write(next);
+      CompletableFuture<?> written = writeFirstBatch(next);
       // Looping instead of chaining keeps the stack flat if the store completes writes at once.
       if (written.state() != Future.State.SUCCESS) {
         CompletionStage<?> _ =
@@ -104,7 +121,8 @@ final class OrderedReleaser {
   }
 
   private synchronized List<ReleaseOrder.Entry> nextOrStop() {
-    List<ReleaseOrder.Entry> next = order.releasable(MAX_BATCH_MESSAGES);
+    postponed.values().removeIf(retryAtMs -> retryAtMs <= effects.time().steadyMs());
+    List<ReleaseOrder.Entry> next = order.releasable(maxMessages, postponed.keySet());
     if (next.isEmpty()) {
       running = null;
     }
@@ -121,13 +139,55 @@ final class OrderedReleaser {
     done.complete(false);
   }
 
-  private CompletableFuture<?> write(List<ReleaseOrder.Entry> transactions) {
-    WriteBatch batch = batches.release(transactions, effects.time().nowMs());
-    return GuardedStages.guarded(() -> storage.write(batch))
-        .thenRun(() -> {
-          effects.scheduled(batch);
-          transactions.forEach(entry -> order.remove(entry.handle()));
-        })
+  private CompletableFuture<Boolean> writeFirstBatch(List<ReleaseOrder.Entry> transactions) {
+    return GuardedStages.guarded(() ->
+            storage
+                .escrow()
+                .sizes()
+                .filter(_ -> transactions.size() > 1)
+                .map(sizes ->
+                    loop.read(() -> sizes.split(transactions, this::holdsOf).getFirst())
+                        .thenCompose(this::write))
+                .orElseGet(() -> write(transactions)))
         .toCompletableFuture();
+  }
+
+  private List<HoldId> holdsOf(ReleaseOrder.Entry entry) {
+    return entry.messages().stream().map(it -> batches.idOf(entry, it)).toList();
+  }
+
+  private CompletionStage<Boolean> write(List<ReleaseOrder.Entry> transactions) {
+    WriteBatch batch = batches.release(transactions, effects.time().nowMs());
+    return Receipts.follow(
+            storage.write(batch),
+            _ -> {
+              effects.scheduled(batch);
+              onReleased(transactions);
+              return true;
+            })
+        .exceptionallyCompose(failure -> {
+          if (!Receipts.isBatchSpecific(failure)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          onRefused(transactions, failure);
+          return CompletableFuture.completedFuture(false);
+        });
+  }
+
+  private synchronized void onReleased(List<ReleaseOrder.Entry> transactions) {
+    transactions.forEach(entry -> order.remove(entry.handle()));
+    maxMessages = Math.min(MAX_BATCH_MESSAGES, 2 * maxMessages);
+  }
+
+  private synchronized void onRefused(List<ReleaseOrder.Entry> transactions, Throwable failure) {
+    if (transactions.size() > 1) {
+      maxMessages = transactions.size() / 2;
+      return;
+    }
+    TxHandle handle = transactions.getFirst().handle();
+    postponed.put(handle, effects.time().steadyMs() + RETRY_PAUSE_MS);
+    events.checkError(
+        "The messages of committed transaction " + handle + " could not be released",
+        GuardedStages.unwrapped(failure));
   }
 }

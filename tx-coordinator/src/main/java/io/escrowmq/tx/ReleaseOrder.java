@@ -65,7 +65,7 @@ final class ReleaseOrder implements OrderingWaits {
   }
 
   /** A committed message that is still held. */
-  record WaitingMessage(int sequence, long deliverAtMs) {}
+  record WaitingMessage(int sequence, int generation, long deliverAtMs) {}
 
   /** Creates an index that admits up to {@code capacity} messages. */
   ReleaseOrder(long capacity) {
@@ -94,7 +94,9 @@ final class ReleaseOrder implements OrderingWaits {
     List<WaitingMessage> messages =
         state.isCommitted()
             ? members.entrySet().stream()
-                .map(it -> new WaitingMessage(it.getKey(), it.getValue().deliverAtMs()))
+                .map(it ->
+                    new WaitingMessage(
+                        it.getKey(), it.getValue().generation(), it.getValue().deliverAtMs()))
                 .toList()
             : List.of();
     Entry entry = new Entry(handle, state, messages);
@@ -145,8 +147,9 @@ final class ReleaseOrder implements OrderingWaits {
    * until they are removed.
    *
    * @param maxMessages exceeded only by a single transaction
+   * @param postponed transactions that are left out, together with their successors
    */
-  synchronized List<Entry> releasable(int maxMessages) {
+  synchronized List<Entry> releasable(int maxMessages, Set<TxHandle> postponed) {
     if (candidates.isEmpty()) {
       return List.of();
     }
@@ -155,6 +158,9 @@ final class ReleaseOrder implements OrderingWaits {
     for (Entry entry = candidates.first(); entry != null; entry = candidates.higher(entry)) {
       if (!followsOnly(entry, chosen)) {
         candidates.remove(entry);
+        continue;
+      }
+      if (postponed.contains(entry.handle())) {
         continue;
       }
       messages += entry.size();

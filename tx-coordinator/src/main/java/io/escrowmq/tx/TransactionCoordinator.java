@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.TransactionStateMachine.EndStep;
 import io.escrowmq.tx.requests.CheckChannel;
@@ -189,14 +190,16 @@ public final class TransactionCoordinator implements AutoCloseable {
               : handleGenerator.of(half, half.uniqueKey().get(), 0);
       // Nearly all half messages are new, so the hold is written without reading first.
       TransactionStateMachine.Held held = stateMachine.hold(half, handle, time.nowMs());
-      return storage
-          .write(held.batch())
-          .thenCompose(receipt -> {
-            Outcome outcome = receipt.outcome(0);
-            return isTaken(outcome)
-                ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
-                : CompletableFuture.completedFuture(prepared(held, outcome));
-          });
+      return Receipts.<Optional<HalfOutcome>>follow(
+              storage.write(held.batch()),
+              receipt ->
+                  isTaken(receipt.outcome(0))
+                      ? Optional.empty()
+                      : Optional.of(prepared(held, receipt.outcome(0))))
+          .thenCompose(prepared ->
+              prepared.isPresent()
+                  ? CompletableFuture.completedFuture(prepared.get())
+                  : loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup)));
     });
   }
 

@@ -78,12 +78,11 @@ final class TransactionSpans {
     if (!held.queueId().equals(MultiMessageCoordinator.QUEUE)) {
       return TracedMessage.of(held).stream().toList();
     }
-    return new MultiMessageRows(storage)
-        .read(handle).members().keySet().stream()
-            .map(sequence -> handleGenerator.member(handle, sequence))
-            .flatMap(id -> traced(id).stream())
-            .limit(MAX_MESSAGES)
-            .toList();
+    return handleGenerator
+        .members(handle, new MultiMessageRows(storage).read(handle))
+        .flatMap(id -> traced(id).stream())
+        .limit(MAX_MESSAGES)
+        .toList();
   }
 
   private Optional<TracedMessage> traced(HoldId id) {

@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
-import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +23,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that arrive while an earlier write of their transaction waits for its sync. */
@@ -142,50 +137,6 @@ final class PipelinedAdditionsTest {
   }
 
   @Test
-  void aMessageWhoseHoldIdIsTakenIsRefusedAlone() {
-    TxHandle transaction = forgottenWithDelayedMessage();
-
-    assertThat(pipeline(4, i -> joint.addOrdered("reused", i, "ann", 0)))
-        .containsExactly(
-            NEW, NEW, MultiMessageErrors.keyUsed(transaction.toString(), 2).getMessage(), NEW);
-    commitAll(transaction);
-    assertThat(joint.released()).containsExactly("reused/0", "reused/1", "reused/3");
-  }
-
-  @Test
-  void aMessageWhoseHoldIdIsTakenIsNoRepetitionAfterAFailedCleanup() {
-    TxHandle transaction = forgottenWithDelayedMessage();
-    refusedWrite = 4;
-    assertThat(pipeline(3, i -> joint.addOrdered("reused", i, "ann", 0)))
-        .containsExactly(NEW, NEW, refusal.getMessage());
-
-    assertThat(JointScene.answer(joint.addOrdered("reused", 2, "ann", 0)))
-        .isEqualTo(MultiMessageErrors.keyUsed(transaction.toString(), 2).getMessage());
-    commitAll(transaction);
-    assertThat(joint.released()).containsExactly("reused/0", "reused/1");
-  }
-
-  @ParameterizedTest
-  @EnumSource(Decision.class)
-  void aDecisionAfterAFailedCleanupLeavesTheEarlierTransactionsMessageAlone(Decision decision) {
-    TxHandle transaction = forgottenWithDelayedMessage();
-    HoldId delayed =
-        scene.storage().escrow().scan(HoldKind.DELAY, Optional.empty(), 1).getFirst().id();
-    refusedWrite = 4;
-    assertThat(pipeline(3, i -> joint.addOrdered("reused", i, "ann", 0)))
-        .containsExactly(NEW, NEW, refusal.getMessage());
-    scene.restart();
-
-    assertThat(joint.end(transaction, decision, Optional.empty()))
-        .isInstanceOf(JointServices.Ended.Decided.class);
-
-    assertThat(scene.storage().escrow().status(delayed)).isEqualTo(HoldStatus.HELD);
-    assertThat(joint.released())
-        .isEqualTo(decision == Decision.COMMIT ? List.of("reused/0", "reused/1") : List.of());
-    assertThat(new MultiMessageRows(scene.storage()).read(transaction).members()).isEmpty();
-  }
-
-  @Test
   void theMessagesMayExceedTheSizeOfOneWrite() {
     TxHandle transaction = joint.opened("heavy");
     String body = "x".repeat(WriteBatch.MAX_BYTES / 1_000);
@@ -198,16 +149,6 @@ final class PipelinedAdditionsTest {
     return joint
         .joint()
         .add(JointScene.message(Scene.GROUP, transaction, sequence, Scene.QUEUE, body, 0));
-  }
-
-  private TxHandle forgottenWithDelayedMessage() {
-    Scene.await(
-        joint.addOrdered("reused", 2, "ann", scene.time.nowMs() + Duration.ofDays(60).toMillis()));
-    TxHandle transaction = joint.handleOf("reused");
-    commitAll(transaction);
-    scene.pass(Duration.ofDays(30));
-    scene.storage().maintenance().retain();
-    return transaction;
   }
 
   private void commitAll(TxHandle transaction) {

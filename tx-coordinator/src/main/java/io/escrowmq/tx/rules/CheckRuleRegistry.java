@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.audit.AuditTrail;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -197,9 +198,13 @@ public final class CheckRuleRegistry {
               .add(record)
               .addAll(extra.of(json(before), json(overrides)))
               .build();
-      storage.write(batch).toCompletableFuture().join();
-      overrides.ifPresentOrElse(it -> changes.put(key, it), () -> changes.remove(key));
-      return true;
+      return Receipts.follow(
+              storage.write(batch),
+              _ -> {
+                overrides.ifPresentOrElse(it -> changes.put(key, it), () -> changes.remove(key));
+                return true;
+              })
+          .join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     } finally {
