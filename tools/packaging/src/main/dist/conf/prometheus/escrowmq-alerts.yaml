@@ -422,6 +422,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot delete expired objects from the archive"
           runbook: docs/operating/alerts.md#escrowmqarchiveundeletable
+      - alert: EscrowMQDelayedFailing
+        expr: escrowmq_broker_delayed_failing > 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} cannot release delayed messages that are due"
+          runbook: docs/operating/alerts.md#escrowmqdelayedfailing
       - alert: EscrowMQEncryptionKeys
         expr: escrowmq_broker_key_file_unusable > 0 or escrowmq_broker_secrets_unreadable > 0
         for: 5m

@@ -2,6 +2,8 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.delays.DelayRescheduler;
+import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
 import io.escrowmq.broker.history.StoredHistory;
 import io.escrowmq.broker.letters.ResendRetention;
@@ -26,8 +28,6 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaReplies;
-import io.escrowmq.broker.sending.DelayRescheduler;
-import io.escrowmq.broker.sending.DelayedDelivery;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TransactionRules;
@@ -194,6 +194,7 @@ public record BrokerCore(
     counters.addTo(statistics);
     counters.flow.acknowledged().addTo(statistics);
     counters.decisionTimes.addTo(statistics);
+    delivery.addTo(statistics);
     rewinds.addTo(statistics);
     history.addTo(statistics);
     statistics.put(BrokerStatistics.CLOCK_JUMPED_AHEAD_MS, clock.jumpedAheadMs());

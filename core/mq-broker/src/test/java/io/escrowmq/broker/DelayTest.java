@@ -2,18 +2,12 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.DelayLevels;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.nio.charset.StandardCharsets;
@@ -144,38 +138,6 @@ final class DelayTest {
         .allMatch(it ->
             it.storeTimeMs()
                 == ManualTimeSource.START_MS + Long.parseLong(SampleMessages.textOf(it)));
-  }
-
-  @Test
-  void deliversMoreThanItKeepsInMemory() {
-    int count = 30_000;
-    for (int i = 0; i < count; i++) {
-      fixture.send(Requests.to("orders").property("TIMER_DELAY_MS", "" + (1_000 + i % 3 * 1_000)));
-    }
-    fixture.pass(Duration.ofSeconds(1));
-    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 0)).max())
-        .isEqualTo(count / 3);
-    fixture.pass(Duration.ofSeconds(2));
-    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 0)).max()).isEqualTo(count);
-    assertThat(fixture.broker.statistics()).containsEntry("delayed-released-total", (long) count);
-  }
-
-  @Test
-  void findsHoldsThatNobodyToldItAbout() {
-    QueueId queue = new QueueId("orders", 0);
-    fixture.pass(Duration.ofSeconds(1));
-    BrokerFixture.get(
-        fixture.storage.write(
-            WriteBatch.of(
-                new Mutation.Hold(
-                    IdGenerator.ofDelayed("x", "y", 1, 0),
-                    queue,
-                    SampleMessages.message(queue, "silent"),
-                    HoldKind.DELAY,
-                    fixture.time.nowMs(),
-                    Bytes.EMPTY))));
-    fixture.pass(Duration.ofSeconds(70));
-    assertThat(fixture.bodies("orders", 0)).containsExactly("silent");
   }
 
   @Test

@@ -31,6 +31,7 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile RuntimeException logFailure;
   private volatile QueueId unreadable;
   private volatile boolean slow;
+  private volatile boolean missesDeadline;
   private volatile Runnable meanwhile = () -> {};
   private volatile Optional<Durability> lastDurability = Optional.empty();
   private final List<WriteBatch> batches = new CopyOnWriteArrayList<>();
@@ -99,6 +100,11 @@ public final class SwitchableStorage extends SparseStorage {
     slow = true;
   }
 
+  /** The next write fails at its deadline, and takes effect at {@link #goOn}. */
+  void missDeadline() {
+    missesDeadline = true;
+  }
+
   /** What waited happens, and nothing waits any more. */
   void goOn() {
     List<Runnable> all;
@@ -124,11 +130,16 @@ public final class SwitchableStorage extends SparseStorage {
     batches.add(batch);
     meanwhile.run();
     synchronized (waiting) {
-      if (!slow) {
+      if (!slow && !missesDeadline) {
         return super.write(unpacked(batch));
       }
       CompletableFuture<WriteReceipt> later = new CompletableFuture<>();
       waiting.add(() -> super.write(unpacked(batch)).thenAccept(later::complete));
+      if (missesDeadline) {
+        missesDeadline = false;
+        return CompletableFuture.failedFuture(
+            StorageException.overdue("no answer", "Wait.", later));
+      }
       return later;
     }
   }

@@ -73,6 +73,8 @@ public record Finding(
     SECRETS_UNREADABLE(Severity.ACT),
     /** The file with the encryption keys has become missing, unreadable or invalid. */
     KEY_FILE_UNUSABLE(Severity.ACT),
+    /** Delayed messages or retries are due, but the store fails to release them. */
+    DELAYED_FAILING(Severity.ACT),
     /** A stored ACL entry does not match the resources that it appears to name. */
     PERMISSION_WITHOUT_EFFECT(Severity.ACT),
     /** The last call to the LDAP directory or the OpenID provider failed. */

@@ -48,6 +48,7 @@ public final class BrokerStatistics {
   public static final String SECRETS_UNENCRYPTED = "secrets-unencrypted";
   public static final String SECRETS_UNREADABLE = "secrets-unreadable";
   public static final String KEY_FILE_UNUSABLE = "key-file-unusable";
+  public static final String DELAYED_FAILING = "delayed-failing";
 
   /** A histogram: see {@link #BUCKET_INFIX} and {@link #SUM_SUFFIX}. */
   public static final String ACKNOWLEDGE_US = "acknowledge-us";

@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.audit.AuditJson;
 import io.escrowmq.tx.audit.AuditTrail;
 import java.nio.ByteBuffer;
@@ -112,6 +113,21 @@ public final class StoredAuditLog implements AuditLog {
   public void writeWithRecord(
       Mutation change, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     StoreWrites.atomic(storage, change, record(action, subject, before, after));
+  }
+
+  /**
+   * Writes a change and its audit record, and updates memory; see {@link
+   * StoreWrites#atomic(Storage, WriteBatch, Runnable)}.
+   */
+  public void writeWithRecord(
+      Mutation change,
+      String action,
+      String subject,
+      Map<String, ?> before,
+      Map<String, ?> after,
+      Runnable onApplied) {
+    StoreWrites.atomic(
+        storage, WriteBatch.of(change, record(action, subject, before, after)), onApplied);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -75,7 +76,6 @@ final class BlockQueueRegistry {
    * store.
    */
   void trimBlocks(TrimRow trim) {
-    StoreWrites.atomic(engine, trim.put());
-    publish(trim);
+    StoreWrites.atomic(engine, WriteBatch.of(trim.put()), () -> publish(trim));
   }
 }

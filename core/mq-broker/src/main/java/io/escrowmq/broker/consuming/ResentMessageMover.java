@@ -69,8 +69,10 @@ public final class ResentMessageMover {
           .forEach(
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
-      StoreWrites.atomic(storage, batch.add(OffsetTable.putOf(group, source, next)).build());
-      offsets.commit(group, source, next);
+      batch.add(OffsetTable.putOf(group, source, next));
+      StoreWrites.thenFinish(
+          () -> StoreWrites.atomic(storage, batch.build()),
+          () -> offsets.commit(group, source, next));
     }
   }
 

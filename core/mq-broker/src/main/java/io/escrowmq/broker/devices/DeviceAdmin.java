@@ -18,6 +18,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,9 +167,9 @@ public final class DeviceAdmin implements DeviceDesk {
     changes.forEach(change -> batch.addAll(change.mutations()));
     var _ =
         BrokerExceptions.await(
-            storage
-                .write(batch.build())
-                .whenComplete((_, failure) ->
+            Receipts.whenSettled(
+                storage.write(batch.build()),
+                (_, failure) ->
                     changes.forEach(change -> change.completed().accept(failure == null))));
   }
 }

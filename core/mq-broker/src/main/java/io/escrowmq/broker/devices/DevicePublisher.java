@@ -22,6 +22,7 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -242,8 +243,13 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
             : retained.delete(path);
     return BrokerExceptions.unwrapped(
         BrokerExceptions.translateStage(() -> write(write, change.mutations(), send))
-            .whenComplete(
-                (applied, failure) -> change.completed().accept(failure == null && applied)));
+            .whenComplete((applied, failure) ->
+                LateOutcome.of(failure)
+                    .ifPresentOrElse(
+                        late ->
+                            late.whenKnown((receipt, _) ->
+                                change.completed().accept(receipt != null && receipt.applied())),
+                        () -> change.completed().accept(failure == null && applied))));
   }
 
   private CompletionStage<Boolean> write(

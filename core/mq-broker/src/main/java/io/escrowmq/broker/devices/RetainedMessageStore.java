@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -311,10 +312,10 @@ final class RetainedMessageStore implements RetainedMessages {
       PathChange change = delete(entry.path);
       WriteBatch batch = WriteBatch.builder().add(unchanged).addAll(change.mutations()).build();
       return Optional.of(
-          BrokerExceptions.translateStage(() -> storage.write(batch))
-              .thenApply(WriteReceipt::applied)
-              .whenComplete(
-                  (applied, failure) -> change.completed().accept(failure == null && applied)));
+          Receipts.whenSettled(
+                  BrokerExceptions.translateStage(() -> storage.write(batch)),
+                  (receipt, _) -> change.completed().accept(receipt != null && receipt.applied()))
+              .thenApply(WriteReceipt::applied));
     }
     synchronized (this) {
       if (entry.puts == puts) {

@@ -140,17 +140,23 @@ public final class JobTable implements JobAdmin {
     StoredJob before = jobs.get(name);
     if (before != null) {
       Mutation deletion = new Mutation.Delete(JobCodec.TABLE, Bytes.utf8(name));
-      audit.writeWithRecord(deletion, "job.delete", name, describe(before), Map.of());
-      jobs.remove(name);
-      logins.remove(name);
+      audit.writeWithRecord(
+          deletion,
+          "job.delete",
+          name,
+          describe(before),
+          Map.of(),
+          () -> {
+            jobs.remove(name);
+            logins.remove(name);
+          });
       LOG.info("job {} deleted", name);
     }
   }
 
   private void write(StoredJob job, String action, Map<String, ?> before, Map<String, ?> after) {
     Mutation put = new Mutation.Put(JobCodec.TABLE, Bytes.utf8(job.name()), JobCodec.encode(job));
-    audit.writeWithRecord(put, action, job.name(), before, after);
-    jobs.put(job.name(), job);
+    audit.writeWithRecord(put, action, job.name(), before, after, () -> jobs.put(job.name(), job));
     LOG.info("{}: {}, version {}", action, job.name(), job.version());
   }
 

@@ -155,12 +155,16 @@ public final class OffsetTable implements AutoCloseable {
         after.put(nameOf(queue), offset);
       });
       changes.addFirst(audit.record("offsets.move", group, before, after));
-      StoreWrites.inChunks(storage, changes);
-      synchronized (lock) {
-        // Discard the offsets that members committed before the reset.
-        offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
-        offsetListener.onReset(group, offsets);
-      }
+      StoreWrites.inChunks(
+          storage,
+          changes,
+          () -> {
+            synchronized (lock) {
+              // Discard the offsets that members committed before the reset.
+              offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
+              offsetListener.onReset(group, offsets);
+            }
+          });
     }
   }
 
@@ -331,8 +335,8 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Deletes all offsets of the group for an operator. Blocks. */
   public void delete(String group) {
-    delete(group, _ -> true);
-    offsetListener.onOffsetsDeleted(group);
+    StoreWrites.thenFinish(
+        () -> delete(group, _ -> true), () -> offsetListener.onOffsetsDeleted(group));
   }
 
   /**

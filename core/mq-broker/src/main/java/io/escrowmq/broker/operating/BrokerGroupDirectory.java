@@ -9,6 +9,7 @@ import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRateLimiter;
@@ -134,16 +135,23 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     requireNoLink(consumerGroup);
     requireNotStream.accept(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
-      registry.table().remove(consumerGroup);
-      topics.list().stream()
-          .map(TopicConfig::name)
-          .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(consumerGroup))
-          .forEach(topics::delete);
-      topics.delete(TopicNames.deadLetterOf(consumerGroup));
-      BrokerExceptions.run(
-          () -> new ResendRetention(storage, topics).onGroupDeleted(consumerGroup));
-      redelivery.sendBacks().forget(consumerGroup);
+      StoreWrites.thenFinish(
+          () -> registry.table().remove(consumerGroup),
+          () -> deleteData(consumerGroup, withOffsets));
+    } else if (withOffsets) {
+      BrokerExceptions.run(() -> offsets.delete(consumerGroup));
     }
+  }
+
+  private void deleteData(String consumerGroup, boolean withOffsets) {
+    registry.table().removeRestrictions(consumerGroup);
+    topics.list().stream()
+        .map(TopicConfig::name)
+        .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(consumerGroup))
+        .forEach(topics::delete);
+    topics.delete(TopicNames.deadLetterOf(consumerGroup));
+    BrokerExceptions.run(() -> new ResendRetention(storage, topics).onGroupDeleted(consumerGroup));
+    redelivery.sendBacks().forget(consumerGroup);
     if (withOffsets) {
       BrokerExceptions.run(() -> offsets.delete(consumerGroup));
     }
@@ -252,9 +260,13 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);
-      BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
-      redelivery.sendBacks().forget(consumerGroup);
-      BrokerExceptions.run(() -> pulls.changes().afterReset(consumerGroup, target));
+      BrokerExceptions.run(() ->
+          StoreWrites.thenFinish(
+              () -> offsets.reset(consumerGroup, target),
+              () -> {
+                redelivery.sendBacks().forget(consumerGroup);
+                pulls.changes().afterReset(consumerGroup, target);
+              }));
     }
 
     @Override

@@ -250,10 +250,12 @@ public final class StoredAuthority implements Authority {
               name,
               WriteBatch.builder()
                   .add(new Mutation.Delete(AclCodec.TABLE, AclCodec.key(name)))
-                  .add(deletion(name)));
-          users.remove(name);
-          acls.remove(name);
-          refreshPrincipal(name);
+                  .add(deletion(name)),
+              () -> {
+                users.remove(name);
+                acls.remove(name);
+                refreshPrincipal(name);
+              });
           LOG.info("user {} deleted", name);
         }
       }
@@ -281,9 +283,13 @@ public final class StoredAuthority implements Authority {
         String action = before == null ? "user.create" : "user.update";
         batch.add(audit.record(action, user.name(), AuditDescriptions.of(before), after));
       }
-      userTable.put(user, batch);
-      users.put(user.name(), user);
-      refreshPrincipal(user.name());
+      userTable.put(
+          user,
+          batch,
+          () -> {
+            users.put(user.name(), user);
+            refreshPrincipal(user.name());
+          });
     }
   }
 
@@ -338,13 +344,15 @@ public final class StoredAuthority implements Authority {
             "rights.update",
             acl.user(),
             AuditDescriptions.of(acls.get(acl.user())),
-            AuditDescriptions.of(acl));
-        if (acl.isEmpty()) {
-          acls.remove(acl.user());
-        } else {
-          acls.put(acl.user(), acl);
-        }
-        refreshPrincipal(acl.user());
+            AuditDescriptions.of(acl),
+            () -> {
+              if (acl.isEmpty()) {
+                acls.remove(acl.user());
+              } else {
+                acls.put(acl.user(), acl);
+              }
+              refreshPrincipal(acl.user());
+            });
         LOG.info(
             "access control list of user {} changed: {} entries",
             acl.user(),

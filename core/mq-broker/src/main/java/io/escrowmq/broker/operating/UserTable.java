@@ -130,16 +130,27 @@ public final class UserTable {
   }
 
   /** Stores a user, together with the other mutations of the batch. */
-  synchronized void put(User user, WriteBatch.Builder batch) {
-    StoreWrites.atomic(storage, batch.add(row(user)).build());
-    keyIdByUser.put(user.name(), reading.keys().active().id());
+  synchronized void put(User user, WriteBatch.Builder batch, Runnable onApplied) {
+    String keyId = reading.keys().active().id();
+    StoreWrites.atomic(
+        storage,
+        batch.add(row(user)).build(),
+        () -> {
+          keyIdByUser.put(user.name(), keyId);
+          onApplied.run();
+        });
   }
 
   /** Deletes a user, together with the other mutations of the batch. */
-  synchronized void delete(String name, WriteBatch.Builder batch) {
+  synchronized void delete(String name, WriteBatch.Builder batch, Runnable onApplied) {
     batch.add(new Mutation.Delete(UserCodec.TABLE, UserCodec.key(name)));
-    StoreWrites.atomic(storage, batch.build());
-    keyIdByUser.remove(name);
+    StoreWrites.atomic(
+        storage,
+        batch.build(),
+        () -> {
+          keyIdByUser.remove(name);
+          onApplied.run();
+        });
   }
 
   private Mutation row(User user) {

@@ -197,9 +197,10 @@ public final class RelayRegistry implements OutboxAdmin {
             last.rejectedRows());
     StoreWrites.atomic(
         storage,
-        new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
-        audit.record("outbox.dismiss", source, before, Map.of()));
-    relays.remove(source);
+        WriteBatch.of(
+            new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
+            audit.record("outbox.dismiss", source, before, Map.of())),
+        () -> relays.remove(source));
     return true;
   }
 }

@@ -40,7 +40,7 @@ final class GroupCommitExecutor {
     void write();
 
     /** Called when the write has failed, to discard the round's changes. */
-    void onWriteFailed();
+    void onWriteFailed(Throwable failure);
 
     /** Called after the futures of the round's jobs have been completed. */
     void onCompleted();
@@ -78,7 +78,7 @@ final class GroupCommitExecutor {
       round.write();
     } catch (RuntimeException | Error e) {
       failure = e;
-      round.onWriteFailed();
+      round.onWriteFailed(e);
     }
     for (Job<?> job : taken) {
       job.answer(failure);

@@ -4,6 +4,7 @@ import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -12,6 +13,7 @@ import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices.Changed;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages one group's POP consumption of one queue. All state changes run in the rounds of a {@link
  * GroupCommitExecutor}: the state is changed in memory and written as one batch, and only then are
- * the requests completed. If a write fails, the state is discarded and reloaded from the store.
- * Thread-safe.
+ * the requests completed. If a write fails, the state is discarded and reloaded from the store once
+ * the write's outcome is known. Thread-safe.
  */
 final class PopQueue {
 
@@ -139,6 +141,7 @@ final class PopQueue {
 
     private final PopStateWriter writer;
     private final PopStateLoader loader;
+    private final OverdueWrites overdue = new OverdueWrites();
     private RoundCounts counts = new RoundCounts();
     private @Nullable PopQueueState loadedState;
     private boolean lazyWriteScheduled;
@@ -409,6 +412,7 @@ final class PopQueue {
 
     private @Nullable PopQueueState loadedOrNull() {
       if (loadedState == null) {
+        overdue.requireNone();
         loadedState = loader.restore();
       }
       return loadedState;
@@ -439,7 +443,10 @@ final class PopQueue {
     }
 
     @Override
-    public void onWriteFailed() {
+    public void onWriteFailed(Throwable failure) {
+      overdue.track(failure);
+      LateOutcome.of(failure)
+          .ifPresent(late -> late.whenKnown((_, _) -> executor.submit(this::processExpiredLeases)));
       counters.errors.increment();
       counts = new RoundCounts();
       loadedState = null;

@@ -140,10 +140,17 @@ public final class StoredQuotas implements QuotaAdmin {
 
   private void write(Mutation change, String action, QuotaEntity entity, QuotaLimits after) {
     QuotaLimits before = quotas.getOrDefault(entity, QuotaLimits.NONE);
-    audit.writeWithRecord(change, action, entity.text(), describe(before), describe(after));
-    Map<QuotaEntity, QuotaLimits> changed = new TreeMap<>(quotas);
-    changed.compute(entity, (_, _) -> after.isEmpty() ? null : after);
-    apply(changed);
+    audit.writeWithRecord(
+        change,
+        action,
+        entity.text(),
+        describe(before),
+        describe(after),
+        () -> {
+          Map<QuotaEntity, QuotaLimits> changed = new TreeMap<>(quotas);
+          changed.compute(entity, (_, _) -> after.isEmpty() ? null : after);
+          apply(changed);
+        });
   }
 
   private void apply(Map<QuotaEntity, QuotaLimits> changed) {

@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ public final class MessageWriter {
    * Writes the batch. Does not block.
    *
    * @param bytes the size that the batch counts for in admission control
-   * @param then converts the receipt into the result; runs on an engine thread
+   * @param then converts the receipt into the result; runs on an engine thread, also for a receipt
+   *     that arrives after the write's deadline
    */
   public <T> CompletableFuture<T> write(
       WriteBatch batch, long bytes, Function<WriteReceipt, T> then) {
@@ -98,6 +100,7 @@ public final class MessageWriter {
       @Nullable Throwable failure,
       Function<WriteReceipt, T> then) {
     if (failure != null) {
+      Receipts.followLate(failure, then);
       answer.completeExceptionally(BrokerExceptions.of(failure));
       return;
     }

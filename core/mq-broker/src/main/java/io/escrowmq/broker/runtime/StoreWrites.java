@@ -1,18 +1,27 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Gatherers;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Blocking writes to the store. A failed write throws a {@code BrokerException}. */
 public final class StoreWrites {
 
+  private static final Logger LOG = LoggerFactory.getLogger(StoreWrites.class);
   private static final int DELETIONS_PER_BATCH = 512;
 
   private StoreWrites() {}
@@ -28,11 +37,89 @@ public final class StoreWrites {
   }
 
   /**
+   * Writes one batch that memory must follow.
+   *
+   * @param onApplied updates memory. After a missed deadline it runs on the engine's thread, so it
+   *     must neither block nor take a lock that is held during writes
+   */
+  public static WriteReceipt atomic(Storage storage, WriteBatch batch, Runnable onApplied) {
+    WriteReceipt receipt;
+    try {
+      receipt = atomic(storage, batch);
+    } catch (RuntimeException e) {
+      ifAppliedLate(e, onApplied);
+      throw e;
+    }
+    if (receipt.applied()) {
+      onApplied.run();
+    }
+    return receipt;
+  }
+
+  /**
+   * Runs an operation that has blocking steps after its write. If the write is applied after its
+   * deadline, those steps run on a thread of their own.
+   */
+  public static void thenFinish(Runnable write, Runnable rest) {
+    try {
+      write.run();
+    } catch (RuntimeException e) {
+      Author current = Author.current();
+      Author author = Author.of(current.user(), current.from(), current.reason());
+      ifAppliedLate(
+          e, () -> Thread.ofVirtual().name("late-write").start(() -> finish(author, rest)));
+      throw e;
+    }
+    rest.run();
+  }
+
+  private static void finish(Author author, Runnable rest) {
+    try {
+      boolean _ =
+          author.call(() -> {
+            rest.run();
+            return true;
+          });
+    } catch (Exception e) {
+      LOG.warn("an operation was stored after its deadline, but its remaining steps failed", e);
+    }
+  }
+
+  /** Runs a non-blocking action if the failed write is overdue, and turns out to be applied. */
+  public static void ifAppliedLate(@Nullable Throwable failure, Runnable action) {
+    LateOutcome.of(failure)
+        .ifPresent(late ->
+            late.onReceipt(receipt -> {
+              if (receipt.applied()) {
+                action.run();
+              }
+            }));
+  }
+
+  /** Splits independent changes of holds into batches with a bounded size of messages. */
+  public static <T> List<List<T>> splitByHeldBytes(
+      Storage storage, List<T> changes, Function<T, HoldId> holdOf) {
+    return storage
+        .escrow()
+        .sizes()
+        .map(sizes -> sizes.split(changes, holdOf.andThen(List::of)))
+        .orElse(List.of(changes));
+  }
+
+  /**
    * Writes a list of mutations that may exceed the size of one batch, in order. Each batch is
    * atomic. If one fails, the earlier batches remain, so the last mutation should be the one that
    * completes the change. Does nothing if the list is empty.
    */
   public static void inChunks(Storage storage, List<Mutation> mutations) {
+    inChunks(storage, mutations, () -> {});
+  }
+
+  /**
+   * Writes in chunks, and updates memory with the last one, like {@link #atomic(Storage,
+   * WriteBatch, Runnable)}.
+   */
+  public static void inChunks(Storage storage, List<Mutation> mutations, Runnable onApplied) {
     // Batches with trims are limited to a third of the usual size, because the block storage and
     // the
     // archive can each add one row per trim.
@@ -40,14 +127,27 @@ public final class StoreWrites {
     int size = trims ? WriteBatch.MAX_MUTATIONS / 3 : WriteBatch.MAX_MUTATIONS;
     for (int from = 0; from < mutations.size(); from += size) {
       int to = Math.min(mutations.size(), from + size);
-      atomic(storage, new WriteBatch(mutations.subList(from, to), Optional.empty()));
+      atomic(
+          storage,
+          new WriteBatch(mutations.subList(from, to), Optional.empty()),
+          to == mutations.size() ? onApplied : () -> {});
     }
   }
 
   /** Deletes rows of a table in several batches, without holding all rows in memory. */
   public static void deleteRows(Storage storage, String table, Stream<TableRow> rows) {
-    rows.<Mutation>map(row -> new Mutation.Delete(table, row.key()))
-        .gather(Gatherers.windowFixed(DELETIONS_PER_BATCH))
-        .forEach(deletions -> inChunks(storage, deletions));
+    List<Mutation> deletions = new ArrayList<>();
+    long[] bytes = {0};
+    rows.forEachOrdered(row -> {
+      deletions.add(new Mutation.Delete(table, row.key()));
+      // A database may log the whole deleted row.
+      bytes[0] += row.value().size();
+      if (deletions.size() == DELETIONS_PER_BATCH || bytes[0] >= Escrow.Sizes.MAX_BATCH_BYTES) {
+        inChunks(storage, deletions);
+        deletions.clear();
+        bytes[0] = 0;
+      }
+    });
+    inChunks(storage, deletions);
   }
 }

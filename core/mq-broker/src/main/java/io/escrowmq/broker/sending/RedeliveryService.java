@@ -182,11 +182,21 @@ public final class RedeliveryService {
       String properties = request.failure().in(asDeadLetter(text, reason(last, max)));
       return topics
           .ensureGroupTopic(topic)
-          .thenCompose(_ -> appendDeadLetter(copyTo(last, topic, properties)))
+          .thenCompose(_ ->
+              sendBacks.rememberIfLate(
+                  request.consumerGroup(),
+                  request.position(),
+                  appendDeadLetter(copyTo(last, topic, properties))))
           .thenApply(_ -> null);
     }
     String topic = TopicNames.retryOf(request.consumerGroup());
-    return topics.ensureGroupTopic(topic).thenCompose(_ -> retry(request, original, topic, text));
+    return topics
+        .ensureGroupTopic(topic)
+        .thenCompose(_ ->
+            sendBacks.rememberIfLate(
+                request.consumerGroup(),
+                request.position(),
+                retry(request, original, topic, text)));
   }
 
   private static DeathReason reason(Message last, int maxRetries) {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.Iterator;
@@ -66,6 +67,29 @@ public final class SendBackDeduplicator {
       }
     });
     return mine.result();
+  }
+
+  /**
+   * Remembers a send-back if its write misses the deadline, and then stores the copy after all.
+   *
+   * @param write fails only with the failure of a batch that begins with the copy
+   */
+  <T> CompletionStage<T> rememberIfLate(String group, long position, CompletionStage<T> write) {
+    return write.whenComplete((_, failure) ->
+        LateOutcome.of(failure)
+            .ifPresent(late ->
+                late.onReceipt(receipt -> {
+                  if (DelayedMessageWriter.isFresh(receipt.outcome(0))) {
+                    remember(new Message(group, position));
+                  }
+                })));
+  }
+
+  private void remember(Message message) {
+    synchronized (recentSendBack) {
+      recentSendBack.put(
+          message, new RecentSendBack(CompletableFuture.completedFuture(null), time.nanos()));
+    }
   }
 
   /**

@@ -164,11 +164,17 @@ final class ApplicationRegistry {
     if (before.isEmpty() || !before.get().row().equals(row)) {
       WriteBatch.Builder batch = WriteBatch.builder().add(StreamTables.put(row));
       started.forEach(it -> batch.add(StreamTables.put(name, it)));
-      StoreWrites.atomic(storage, batch.build());
-      before.ifPresent(it -> it.progress.planChanged(time.steadyMs()));
-      before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
-      find(name).ifPresent(it -> started.forEach(it::stored));
-      before.ifPresent(it -> it.deleteObsoleteOffsets(offsets));
+      StoreWrites.thenFinish(
+          () ->
+              StoreWrites.atomic(
+                  storage,
+                  batch.build(),
+                  () -> {
+                    before.ifPresent(it -> it.progress.planChanged(time.steadyMs()));
+                    before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
+                    find(name).ifPresent(it -> started.forEach(it::stored));
+                  }),
+          () -> before.ifPresent(it -> it.deleteObsoleteOffsets(offsets)));
       before.ifPresent(this::deleteMarkedStores);
     }
   }
@@ -275,7 +281,6 @@ final class ApplicationRegistry {
       application.changeLock.unlock();
     }
     deleteData(application.row());
-    known.remove(application.name());
   }
 
   private void markResetting(ApplicationState application) {
@@ -289,8 +294,13 @@ final class ApplicationRegistry {
             size.rows(),
             "bytes",
             size.bytes());
-    audit.writeWithRecord(StreamTables.put(row), "streams.reset", row.name(), before, Map.of());
-    application.stored(row);
+    audit.writeWithRecord(
+        StreamTables.put(row),
+        "streams.reset",
+        row.name(),
+        before,
+        Map.of(),
+        () -> application.stored(row));
   }
 
   /**
@@ -318,6 +328,6 @@ final class ApplicationRegistry {
     QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
     rest.add(new Mutation.Trim(retries, storage.log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));
-    StoreWrites.inChunks(storage, rest);
+    StoreWrites.inChunks(storage, rest, () -> known.remove(row.name()));
   }
 }

@@ -169,13 +169,12 @@ final class BrokerStreamAdmin implements StreamDesk {
     batch.add(
         audit.record(
             skip ? "streams.skip" : "streams.resume", application.name(), details, Map.of()));
-    if (!StoreWrites.atomic(storage, batch.build()).applied()) {
+    if (!StoreWrites.atomic(storage, batch.build(), () -> application.stored(after)).applied()) {
       throw new BrokerException(
           ErrorCode.OVERLOADED,
           "task " + name + " was changed concurrently",
           "Check the task's state, and try again.");
     }
-    application.stored(after);
   }
 
   @Override

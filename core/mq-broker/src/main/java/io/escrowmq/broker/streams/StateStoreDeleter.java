@@ -51,8 +51,10 @@ final class StateStoreDeleter {
           .filter(TaskName::isPartition)
           .forEach(this::deleteIn);
       ApplicationRow completed = StoreDeletion.completed(application.row());
-      StoreWrites.atomic(tables.storage(), StreamTables.put(completed));
-      application.stored(completed);
+      StoreWrites.atomic(
+          tables.storage(),
+          WriteBatch.of(StreamTables.put(completed)),
+          () -> application.stored(completed));
     } finally {
       application.changeLock.unlock();
     }
@@ -81,7 +83,7 @@ final class StateStoreDeleter {
         new StateSize(
             rows.size(),
             rows.stream().mapToLong(it -> it.key().size() - prefixBytes + it.value().size()).sum());
-    TaskRow written =
+    TaskRow _ =
         DecisionLoop.runBlocking(
             batch -> StoreWrites.atomic(tables.storage(), batch),
             () -> tables.tasks(application.name(), List.of(partition)),
@@ -94,11 +96,13 @@ final class StateStoreDeleter {
               rows.forEach(it -> batch.add(new Mutation.Delete(StreamTables.STATE, it.key())));
               return new Step.Write<TaskRow>(
                   batch.build(),
-                  receipt ->
-                      receipt.applied()
-                          ? new Step.Complete<>(next)
-                          : new Step.Retry<>(MAX_ATTEMPTS, StreamEngine::busy));
+                  receipt -> {
+                    if (!receipt.applied()) {
+                      return new Step.Retry<>(MAX_ATTEMPTS, StreamEngine::busy);
+                    }
+                    application.stored(next);
+                    return new Step.Complete<>(next);
+                  });
             });
-    application.stored(written);
   }
 }

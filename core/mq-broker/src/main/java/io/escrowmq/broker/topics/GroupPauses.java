@@ -59,7 +59,7 @@ public final class GroupPauses {
         paused ? "group.pause" : "group.resume",
         group,
         Map.of("paused", !paused),
-        Map.of("paused", paused));
-    sinceMs.compute(group, (_, _) -> paused ? nowMs : null);
+        Map.of("paused", paused),
+        () -> sinceMs.compute(group, (_, _) -> paused ? nowMs : null));
   }
 }

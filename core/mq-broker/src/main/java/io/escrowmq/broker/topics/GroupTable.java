@@ -211,19 +211,31 @@ public final class GroupTable {
     if (changes) {
       batch.add(TopicManager.putOf(retry));
     }
-    StoreWrites.atomic(storage, batch.build());
-    if (changes) {
-      topicManager.written(retry);
-    }
-    groups.put(group.name(), group);
+    StoreWrites.atomic(
+        storage,
+        batch.build(),
+        () -> {
+          if (changes) {
+            topicManager.written(retry);
+          }
+          groups.put(group.name(), group);
+        });
   }
 
   /** Deletes a group's row for an operator. Blocks. */
   public synchronized void remove(String group) {
     Mutation deletion = new Mutation.Delete(TABLE, GroupCodec.key(group));
     audit.writeWithRecord(
-        deletion, "group.delete", group, AuditDescriptions.of(find(group)), Map.of());
-    groups.remove(group);
+        deletion,
+        "group.delete",
+        group,
+        AuditDescriptions.of(find(group)),
+        Map.of(),
+        () -> groups.remove(group));
+  }
+
+  /** Deletes the bans and the pause of a removed group. Blocks. */
+  public synchronized void removeRestrictions(String group) {
     bans.removeAll(group);
     pauses.set(group, false);
     LOG.info("consumer group {} deleted", group);

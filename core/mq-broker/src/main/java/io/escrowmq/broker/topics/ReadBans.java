@@ -64,12 +64,16 @@ public final class ReadBans {
               Map.of("topic", topic, "readable", forbidden),
               Map.of("topic", topic, "readable", !forbidden)));
     }
-    StoreWrites.atomic(storage, batch.build());
-    if (forbidden) {
-      topics(group).add(topic);
-    } else {
-      topics(group).remove(topic);
-    }
+    StoreWrites.atomic(
+        storage,
+        batch.build(),
+        () -> {
+          if (forbidden) {
+            topics(group).add(topic);
+          } else {
+            topics(group).remove(topic);
+          }
+        });
   }
 
   /** Removes all bans of the group. Blocks. */

@@ -3,6 +3,7 @@ package io.escrowmq.broker.topics;
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.writes.QueueFence;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -12,6 +13,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -42,6 +44,7 @@ public final class TopicChangeService implements TopicChanges {
   private final QueueFence fence;
   private final TopicValidator validator;
   private final StoredAuditLog audit;
+  private final OverdueWrites overdue = new OverdueWrites();
   private volatile @Nullable TopicChangePlanner planner;
 
   /** Counts the messages from an offset on, without the gaps that compaction has left. */
@@ -123,9 +126,13 @@ public final class TopicChangeService implements TopicChanges {
           audit.record(
               action, topic.name(), AuditDescriptions.of(before), AuditDescriptions.of(topic)));
     }
-    StoreWrites.atomic(storage, batch.build());
-    topics.written(topic);
-    LOG.info("topic {} {}", topic.name(), TopicChangeText.of(before == null, topic));
+    StoreWrites.atomic(
+        storage,
+        batch.build(),
+        () -> {
+          topics.written(topic);
+          LOG.info("topic {} {}", topic.name(), TopicChangeText.of(before == null, topic));
+        });
   }
 
   @Override
@@ -185,6 +192,7 @@ public final class TopicChangeService implements TopicChanges {
     TopicHolds.scan(storage.escrow(), topic, HoldKind.DELAY)
         .map(hold -> new Mutation.Discard(hold.id()))
         .gather(Gatherers.windowFixed(DISCARDS_PER_BATCH))
+        .flatMap(page -> StoreWrites.splitByHeldBytes(storage, page, Mutation.Discard::id).stream())
         .forEach(discards -> {
           changes.addAll(discards);
           StoreWrites.inChunks(storage, changes);
@@ -194,21 +202,33 @@ public final class TopicChangeService implements TopicChanges {
       changes.add(new Mutation.Trim(queue, storage.log().bounds(queue).max()));
     }
     changes.add(new Mutation.Delete(TopicCodec.TABLE, TopicCodec.key(topic)));
-    StoreWrites.inChunks(storage, changes);
-    topics.deleted(topic);
-    storage.archive().onTopicDeleted(topic);
-    LOG.info("topic {} deleted", topic);
+    StoreWrites.thenFinish(
+        () -> StoreWrites.inChunks(storage, changes, () -> topics.deleted(topic)),
+        () -> {
+          storage.archive().onTopicDeleted(topic);
+          LOG.info("topic {} deleted", topic);
+        });
   }
 
-  /** Runs a change, and then opens the queues that the topic still has. */
+  /** Runs a change, and opens the topic's remaining queues once the change's outcome is known. */
   private Effect reopening(String topic, Supplier<Effect> change) {
+    overdue.requireNone();
     try {
-      return BrokerExceptions.translate(change);
-    } finally {
-      int queues = topics.queueCount(topic);
-      if (queues > 0) {
-        fence.open(topic, queues);
-      }
+      Effect effect = BrokerExceptions.translate(change);
+      reopen(topic);
+      return effect;
+    } catch (RuntimeException | Error e) {
+      LateOutcome.of(e)
+          .ifPresentOrElse(late -> late.whenKnown((_, _) -> reopen(topic)), () -> reopen(topic));
+      overdue.track(e);
+      throw e;
+    }
+  }
+
+  private void reopen(String topic) {
+    int queues = topics.queueCount(topic);
+    if (queues > 0) {
+      fence.open(topic, queues);
     }
   }
 }

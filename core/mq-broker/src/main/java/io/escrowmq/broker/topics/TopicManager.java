@@ -317,6 +317,7 @@ public final class TopicManager implements TopicServices {
             fence.open(topic.name(), topic.writeQueues());
             mine.succeeded(() -> publish(topic, mine));
           } else {
+            StoreWrites.ifAppliedLate(failure, () -> written(topic));
             mine.failed(() -> creations.remove(topic.name(), mine), BrokerExceptions.of(failure));
           }
         });

@@ -7,15 +7,15 @@ import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class DelaySequencer {
 
   private final AtomicLong lastSequence;
   private volatile boolean epochStored;
-  private volatile Consumer<List<ScheduledHold>> listener = _ -> {};
+  private volatile Consumer<List<WrittenHold>> listener = _ -> {};
 
   DelaySequencer(Tables tables) {
     epoch =
@@ -50,10 +50,10 @@ public final class DelaySequencer {
   }
 
   /**
-   * Sets the receiver of each stored batch's delayed messages. It runs before the write completes,
-   * and must not block.
+   * Sets the receiver of each stored batch's delayed messages. It runs as soon as the write's
+   * outcome is known, and must not block.
    */
-  public void setListener(Consumer<List<ScheduledHold>> receiver) {
+  public void setListener(Consumer<List<WrittenHold>> receiver) {
     listener = receiver;
   }
 
@@ -79,40 +79,47 @@ public final class DelaySequencer {
               EPOCH_KEY,
               Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(epoch).array())));
     }
-    // A derived stage would wrap the engine's exceptions in a CompletionException.
-    CompletableFuture<WriteReceipt> result = new CompletableFuture<>();
-    var _ =
-        writer
-            .apply(new WriteBatch(all, batch.durability(), batch.patient(), batch.large()))
-            .thenApply(receipt -> onWritten(numbered, withEpoch, receipt))
-            .whenComplete((receipt, failure) -> {
-              if (failure == null) {
-                result.complete(receipt);
-              } else {
-                result.completeExceptionally(
-                    Objects.requireNonNullElse(failure.getCause(), failure));
+    CompletionStage<WriteReceipt> written =
+        Receipts.whenSettled(
+            writer.apply(new WriteBatch(all, batch.durability(), batch.patient(), batch.large())),
+            (receipt, failure) -> {
+              if (receipt != null && receipt.applied()) {
+                onApplied(numbered, withEpoch, receipt);
+              } else if (Receipts.isInDoubt(failure)) {
+                onInDoubt(numbered);
               }
             });
-    return result;
+    return Receipts.follow(
+        written,
+        receipt ->
+            new WriteReceipt(
+                receipt.applied(),
+                receipt.storeTimeMs(),
+                receipt.outcomes().subList(0, numbered.size())));
   }
 
-  private WriteReceipt onWritten(
-      List<Mutation> mutations, boolean withEpoch, WriteReceipt receipt) {
-    if (withEpoch && receipt.applied()) {
+  private void onApplied(List<Mutation> mutations, boolean withEpoch, WriteReceipt receipt) {
+    if (withEpoch) {
       epochStored = true;
     }
-    List<ScheduledHold> stored = new ArrayList<>();
+    List<WrittenHold> stored = new ArrayList<>();
     for (int i = 0; i < mutations.size(); i++) {
       ScheduledHold hold = scheduledBy(mutations.get(i));
-      if (hold != null
-          && receipt.applied()
-          && receipt.outcome(i).result() == Outcome.Result.APPLIED) {
-        stored.add(hold);
+      if (hold != null && receipt.outcome(i).result() == Outcome.Result.APPLIED) {
+        stored.add(
+            new WrittenHold(
+                hold, mutations.get(i) instanceof Mutation.Hold it ? it.queue() : null, false));
       }
     }
     listener.accept(stored);
-    return new WriteReceipt(
-        receipt.applied(), receipt.storeTimeMs(), receipt.outcomes().subList(0, mutations.size()));
+  }
+
+  private void onInDoubt(List<Mutation> mutations) {
+    listener.accept(
+        mutations.stream()
+            .flatMap(it -> Stream.ofNullable(scheduledBy(it)))
+            .map(it -> new WrittenHold(it, null, true))
+            .toList());
   }
 
   private static @Nullable ScheduledHold scheduledBy(Mutation mutation) {

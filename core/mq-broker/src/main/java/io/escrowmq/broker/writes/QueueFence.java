@@ -1,6 +1,7 @@
 package io.escrowmq.broker.writes;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
@@ -34,6 +35,7 @@ public final class QueueFence {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   private final Map<String, Integer> firstClosedQueues = new ConcurrentHashMap<>();
+  private final OverdueWrites overdue = new OverdueWrites();
   private final SequencedSet<String> oldestFirst = new LinkedHashSet<>();
   private final AtomicReference<WritesInFlight> current =
       new AtomicReference<>(new WritesInFlight());
@@ -58,13 +60,14 @@ public final class QueueFence {
 
   /**
    * Rejects messages for the given queue and all higher queues, and waits for the writes in flight.
-   * Calls must not overlap.
+   * Fails if one of them is overdue. Calls must not overlap.
    */
   public void close(String topic, int firstQueue) {
     limit(topic, firstQueue);
     WritesInFlight earlier = current.getAndSet(new WritesInFlight());
     earlier.leave();
     BrokerExceptions.await(earlier.finished);
+    overdue.requireNone();
   }
 
   /** Accepts messages for the topic's queues again. Does not block. */
@@ -97,7 +100,11 @@ public final class QueueFence {
                           + closed.topic()
                           + " is being changed or deleted",
                       RETRY_AFTER));
-      var _ = written.whenComplete((_, _) -> writes.leave());
+      var _ =
+          written.whenComplete((_, failure) -> {
+            overdue.track(failure);
+            writes.leave();
+          });
       return written;
     } catch (RuntimeException | Error e) {
       writes.leave();

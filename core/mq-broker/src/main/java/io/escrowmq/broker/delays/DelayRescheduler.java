@@ -1,4 +1,4 @@
-package io.escrowmq.broker.sending;
+package io.escrowmq.broker.delays;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
@@ -57,7 +57,7 @@ public final class DelayRescheduler {
   /** Corrects all pending delayed messages, in order of delivery time. */
   public void correct(ClockStep step) {
     last = step;
-    correctFrom(step, DelayedDelivery.cursorAfter(runtime.time().nowMs()), false);
+    correctFrom(step, DueScan.cursorAfter(runtime.time().nowMs()), false);
   }
 
   private void correctFrom(ClockStep step, HoldEntry from, boolean logged) {
@@ -111,7 +111,7 @@ public final class DelayRescheduler {
   }
 
   private void correct(List<HoldEntry> page, ClockStep step) {
-    List<Mutation> changes = new ArrayList<>();
+    List<Mutation.Reschedule> changes = new ArrayList<>();
     for (HoldEntry entry : page) {
       long earlierMs = earlierMs(entry, step);
       if (earlierMs > 0) {
@@ -119,7 +119,8 @@ public final class DelayRescheduler {
         changes.add(new Mutation.Reschedule(entry.id(), entry.kind(), atMs, entry.attributes()));
       }
     }
-    StoreWrites.inChunks(storage, changes);
+    StoreWrites.splitByHeldBytes(storage, changes, Mutation.Reschedule::id)
+        .forEach(batch -> StoreWrites.inChunks(storage, List.copyOf(batch)));
   }
 
   private long earlierMs(HoldEntry entry, ClockStep step) {
