@@ -96,7 +96,7 @@
 #escrowmq.storage.jdbc.username:
 # Password of the database user. Default: as in the URL.
 #escrowmq.storage.jdbc.password:
-# File whose first line is the value of password; only the server should be able to read it. Default: none.
+# File whose first line is the value of password; only the server should be able to read it. It is read again for each new connection. Default: none.
 #escrowmq.storage.jdbc.password-file:
 # migrate: the server creates and upgrades its tables. validate: an administrator runs the scripts of ./mq storage ddl, the server only checks.
 #escrowmq.storage.jdbc.schema: migrate
@@ -104,7 +104,7 @@
 #escrowmq.storage.jdbc.dialect: auto
 # Maximum number of connections for reads; writes use one more.
 #escrowmq.storage.jdbc.reader-connections: 8
-# Maximum message bytes that share one commit.
+# Maximum message bytes that share one commit, including the bodies of held messages that the commit decides.
 #escrowmq.storage.jdbc.group-bytes: 4MB
 # Memory for sends that wait for the database.
 #escrowmq.storage.jdbc.pending-bytes: 64MB
