@@ -48,6 +48,10 @@ final class ListenerJob {
     this.batchSize = batchSize;
   }
 
+  int bytesEach() {
+    return fetchedBatch.bytesEach();
+  }
+
   int remaining() {
     return inFlight.size() - next;
   }

@@ -133,6 +133,14 @@ final class ListenerPool {
     return batchListener.options().batchSize();
   }
 
+  PrefetchLimiter prefetchLimiter() {
+    return prefetchLimiter;
+  }
+
+  void signalCapacity() {
+    onCapacity.run();
+  }
+
   int demand() {
     return prefetchLimiter.demand();
   }
@@ -181,7 +189,7 @@ final class ListenerPool {
       return;
     }
     FetchedBatch fetchedBatch = register(count, bytes, lease -> {});
-    prefetchLimiter.onBulkChanged(count);
+    prefetchLimiter.onBulkChanged(count, fetchedBatch.bytesEach());
     int step = (bulkSize + batchSize() - 1) / batchSize() * batchSize();
     for (int from = 0; from < count; from += step) {
       BulkListenerJob job =
@@ -196,7 +204,8 @@ final class ListenerPool {
   }
 
   private FetchedBatch register(int count, int bytes, Consumer<Duration> renewal) {
-    FetchedBatch fetchedBatch = new FetchedBatch(count, renewal, clientContext.clock().nanos());
+    FetchedBatch fetchedBatch =
+        new FetchedBatch(count, bytes, renewal, clientContext.clock().nanos());
     unsettled.addAndGet(count);
     fetchedBatches.add(fetchedBatch);
     prefetchLimiter.onFetched(count, bytes);
@@ -222,14 +231,14 @@ final class ListenerPool {
    * task has run.
    */
   private Runnable queuedTask(ListenerJob job) {
-    prefetchLimiter.onQueued(job.remaining());
+    prefetchLimiter.onQueued(job.remaining(), job.bytesEach());
     boolean merges = batchListener.options().mergesFetches() && !listening.isOrdered();
     return new ListenerTask(this, job, merges ? threads.getQueue() : null);
   }
 
   /** Records that a job, which was queued with {@code count} messages, has run. */
   void onJobRun(ListenerJob job, int count) {
-    prefetchLimiter.onDequeued(count);
+    prefetchLimiter.onDequeued(count, job.bytesEach());
     backOffIfUnfinished(job);
     onCapacity.run();
   }
@@ -274,7 +283,7 @@ final class ListenerPool {
     } else {
       forEachCall(fetchedBatch, messages, this::submit);
     }
-    prefetchLimiter.onBulkChanged(-bulkSize);
+    prefetchLimiter.onBulkChanged(-bulkSize, fetchedBatch.bytesEach());
   }
 
   /** Handles, on the calling listener thread, the messages of a failed call of a bulk job. */

@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message source that pulls from the queues assigned to this member, or from all queues for a
@@ -91,7 +92,10 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
             clientContext,
             listenerPool,
             new QueueOwnership(clientContext, listenerPool.listening(), queue, owner),
-            idleReaders::add,
+            idle -> {
+              idleReaders.add(idle);
+              resume();
+            },
             readers::size);
     if (readers.putIfAbsent(queue, reader) == null) {
       reader.start(startPositions.getOrDefault(queue, QueueOwnership.StartPosition.END));
@@ -129,11 +133,20 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   @Override
   public void resume() {
     while (!idleReaders.isEmpty() && listenerPool.demand() > 0) {
-      QueueReader reader = idleReaders.poll();
-      if (reader != null) {
-        reader.pull();
+      QueueReader reader = reserveForNextReader();
+      if (reader == null) {
+        return;
       }
+      reader.pull();
     }
+  }
+
+  /**
+   * Serves the readers in turn, so that small responses cannot starve a queue of large messages.
+   */
+  private synchronized @Nullable QueueReader reserveForNextReader() {
+    QueueReader reader = idleReaders.peek();
+    return reader != null && reader.tryReserve() ? idleReaders.poll() : null;
   }
 
   @Override

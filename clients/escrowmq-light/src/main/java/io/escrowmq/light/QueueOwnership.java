@@ -187,7 +187,7 @@ final class QueueOwnership {
   }
 
   CompletableFuture<InboundFrame> pull(
-      QueueOffsetTracker queueOffsetTracker, int count, boolean recordBatches) {
+      QueueOffsetTracker queueOffsetTracker, int count, boolean recordBatches, boolean longPoll) {
     OutboundRequest request =
         consumerGroupSpec
             .pull(
@@ -196,7 +196,8 @@ final class QueueOwnership {
                 count,
                 isBroadcast()
                     ? ConsumerGroupSpec.NO_OFFSET
-                    : queueOffsetTracker.committableOffset())
+                    : queueOffsetTracker.committableOffset(),
+                longPoll)
             .with("recordBatches", recordBatches);
     return clientContext.sendLongPoll(
         readOnlyOperation(

@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.PullReservation;
 import io.escrowmq.light.internal.PulledMessages;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.QueueOffsetTracker;
@@ -59,6 +60,7 @@ final class QueueReader {
   private final QueueOwnership queueOwnership;
   private final Consumer<QueueReader> onIdle;
   private final IntSupplier readerCount;
+  private final PullReservation reservation;
   private final QueueOffsetTracker queueOffsetTracker = new QueueOffsetTracker();
 
   /** True while this reader has too many unfinished messages to pull again. */
@@ -71,7 +73,7 @@ final class QueueReader {
   /**
    * Creates a reader without starting it.
    *
-   * @param onIdle arranges for {@link #pull} to be called when the listener pool has capacity
+   * @param onIdle arranges for {@link #pull} to be called when {@link #tryReserve} has succeeded
    * @param readerCount returns the number of the subscription's readers
    */
   QueueReader(
@@ -85,6 +87,7 @@ final class QueueReader {
     this.listenerPool = listenerPool;
     this.queueOwnership = queueOwnership;
     this.onIdle = onIdle;
+    this.reservation = new PullReservation(listenerPool.prefetchLimiter());
   }
 
   QueueName queue() {
@@ -126,16 +129,19 @@ final class QueueReader {
     if (full.get()
         && queueOffsetTracker.span() <= (isOrdered() ? 0 : MAX_OFFSET_SPAN)
         && full.compareAndSet(true, false)) {
-      if (listenerPool.demand() > 0) {
-        pull();
-      } else {
-        onIdle.accept(this);
-      }
+      onIdle.accept(this);
     }
   }
 
+  /** Reserves memory for the next pull. Returns false if the pull must wait. */
+  boolean tryReserve() {
+    return reservation.tryAcquire(clientContext.clock().nanos());
+  }
+
   void pull() {
-    if (!queueOffsetTracker.isClosed()) {
+    if (queueOffsetTracker.isClosed()) {
+      reservation.release();
+    } else {
       int share =
           Math.max(
               Listening.MAX_POP_BATCH_SIZE,
@@ -149,8 +155,12 @@ final class QueueReader {
       boolean recordBatches = lastFailure == null;
       then(
           queueOwnership
-              .pull(queueOffsetTracker, count, recordBatches)
-              .thenApply(response -> handleResponse(response, count)),
+              .pull(queueOffsetTracker, count, recordBatches, reservation.allowsLongPoll())
+              .thenApply(response -> handleResponse(response, count))
+              .whenComplete((pauseMs, failure) -> {
+                reservation.release();
+                listenerPool.signalCapacity();
+              }),
           pauseMs -> scheduleNext(pauseMs),
           this::next);
     }
@@ -186,6 +196,12 @@ final class QueueReader {
             ? PulledMessages.decode(
                 response.body(), queueOffsetTracker.next(), end, requested, readerCount.getAsInt())
             : new PulledMessages(new ArrayList<>(), end, 0);
+    boolean backlog =
+        response.fields().containsKey("maxOffset")
+            && pulled.endOffset() < response.number("maxOffset");
+    if (!reservation.onResponse(pulled.sizeBytes(), backlog)) {
+      return 0;
+    }
     List<MessageView> messages = pulled.messages();
     if (!subscriptionFilter.isAll()) {
       messages.removeIf(message -> !subscriptionFilter.accepts(message));
@@ -219,6 +235,7 @@ final class QueueReader {
 
   /** Renews the lock and commits the offset when due. Called on the timer thread. */
   void tick(long nowNanos) {
+    reservation.releaseIfExpired(nowNanos);
     if (hasStarted() && !ending.get()) {
       queueOwnership.renewIfDue(nowNanos);
       if (!queueOwnership.isSafe()) {
@@ -270,6 +287,7 @@ final class QueueReader {
   /** Ends the reader without waiting for listeners. */
   void end() {
     queueOffsetTracker.close();
+    reservation.release();
     if (ending.compareAndSet(false, true)) {
       long done = queueOffsetTracker.committableOffset();
       ClientFutures.whenComplete(

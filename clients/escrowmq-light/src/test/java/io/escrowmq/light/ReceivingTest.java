@@ -478,10 +478,13 @@ final class ReceivingTest {
 
     load.onHandled(1, TimeUnit.MILLISECONDS.toNanos(100));
     assertThat(load.demand()).isEqualTo(40);
-    load.onQueued(21);
+    load.onQueued(21, 1);
     assertThat(load.demand()).as("more than half is there").isZero();
-    load.onDequeued(21);
+    load.onDequeued(21, 1);
     load.onFetched(2, 8 << 20);
     assertThat(load.demand()).as("of 4 MiB each").isEqualTo(8);
+    PrefetchLimiter batches = new PrefetchLimiter(false, false, 4, 100);
+    batches.onFetched(2, 8 << 20);
+    assertThat(batches.demand()).as("also for large batches").isEqualTo(8);
   }
 }

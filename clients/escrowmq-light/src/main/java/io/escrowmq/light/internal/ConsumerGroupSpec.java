@@ -157,12 +157,13 @@ public record ConsumerGroupSpec(
   }
 
   /**
-   * Builds a long poll for up to {@code count} messages, starting at an offset.
+   * Builds a pull for up to {@code count} messages, starting at an offset.
    *
    * @param commitOffset the offset to commit, before which all messages are processed; or {@link
    *     #NO_OFFSET}
    */
-  public OutboundRequest pull(QueueName queue, long from, int count, long commitOffset) {
+  public OutboundRequest pull(
+      QueueName queue, long from, int count, long commitOffset, boolean longPoll) {
     SubscriptionFilter subscriptionFilter = filterFor(queue.topic());
     return request(ProtocolCodes.PULL, queue)
         .with("queueOffset", from)
@@ -171,9 +172,11 @@ public record ConsumerGroupSpec(
             "maxMsgBytes", count > MAX_SMALL_PULL_MESSAGES ? MAX_LARGE_PULL_BYTES : MAX_PULL_BYTES)
         .with(
             "sysFlag",
-            FLAG_SUSPEND | FLAG_SUBSCRIPTION | (commitOffset == NO_OFFSET ? 0 : FLAG_COMMIT_OFFSET))
+            (longPoll ? FLAG_SUSPEND : 0)
+                | FLAG_SUBSCRIPTION
+                | (commitOffset == NO_OFFSET ? 0 : FLAG_COMMIT_OFFSET))
         .with("commitOffset", Math.max(0, commitOffset))
-        .with("suspendTimeoutMillis", LONG_POLL_MS)
+        .with("suspendTimeoutMillis", longPoll ? LONG_POLL_MS : 0)
         .with("expressionType", subscriptionFilter.type())
         .with("subscription", subscriptionFilter.expression())
         .with("subVersion", 0)

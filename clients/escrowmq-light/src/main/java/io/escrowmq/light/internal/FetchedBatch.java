@@ -22,6 +22,7 @@ public final class FetchedBatch {
 
   private final Consumer<Duration> renewal;
   private final AtomicInteger remaining;
+  private final int bytesEach;
   private volatile long progressNanos;
   private long renewedNanos;
 
@@ -30,11 +31,17 @@ public final class FetchedBatch {
    *
    * @param renewal extends the leases of all messages by the given time
    */
-  public FetchedBatch(int count, Consumer<Duration> renewal, long nowNanos) {
+  public FetchedBatch(int count, int bytes, Consumer<Duration> renewal, long nowNanos) {
+    this.bytesEach = bytes / count;
     this.renewal = renewal;
     this.progressNanos = nowNanos;
     this.renewedNanos = nowNanos;
     this.remaining = new AtomicInteger(count);
+  }
+
+  /** Returns the average memory of a message. */
+  public int bytesEach() {
+    return bytesEach;
   }
 
   /** Records that a listener has returned from some messages of this batch. */

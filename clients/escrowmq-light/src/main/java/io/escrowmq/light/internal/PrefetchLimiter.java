@@ -2,12 +2,14 @@ package io.escrowmq.light.internal;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits a subscription's prefetch to the number of messages that the listener processes in one
  * second. A larger prefetch would withhold messages from other clients; a smaller one would cost
- * the broker a write for every few messages. Thread-safe; the averages are updated without locks,
- * and are therefore approximate.
+ * the broker a write for every few messages. Pulls also reserve their expected bytes, because all
+ * queues are pulled at once. Thread-safe; the averages are updated without locks, and are therefore
+ * approximate.
  */
 public final class PrefetchLimiter {
 
@@ -58,6 +60,12 @@ public final class PrefetchLimiter {
   private final AtomicInteger messages = new AtomicInteger();
   private final AtomicInteger jobs = new AtomicInteger();
 
+  /** The bytes of the prefetched messages, plus those that pulls in flight have reserved. */
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  /** The limit of {@link #usedBytes}, which grows until each thread can have one message. */
+  private volatile long maxBytes = MAX_PREFETCH_BYTES;
+
   /** The average processing time per message; 0 before the first message. */
   private volatile long meanNanos;
 
@@ -83,15 +91,17 @@ public final class PrefetchLimiter {
     int maxFetch = maxFetch(mean);
     int maxHeld =
         maxFetch == MAX_POP_MESSAGES ? MAX_PREFETCH_MESSAGES : MAX_PREFETCH_PULLS * maxFetch;
-    long fitting = Math.min(maxHeld, MAX_PREFETCH_BYTES / meanBytes);
+    int fittingBytes = MAX_PREFETCH_BYTES / meanBytes;
+    long fitting = Math.min(maxHeld, fittingBytes);
+    int perCall = Math.max(1, Math.min(batch, fittingBytes / threads));
     if (ordered) { // one thread processes all messages fetched from a queue
-      long one = Math.max(batch, Math.min(perThread, fitting));
+      long one = Math.max(perCall, Math.min(perThread, fitting));
       return jobs.get() < threads ? (int) Math.min(one, maxFetch) : 0;
     }
-    int busy = threads * batch;
+    int busy = threads * perCall;
     int target = (int) Math.max(busy, Math.min(perThread * threads, fitting));
     int held = messages.get();
-    return held > Math.max(busy - batch, target / 2) ? 0 : Math.min(target - held, maxFetch);
+    return held > Math.max(busy - perCall, target / 2) ? 0 : Math.min(target - held, maxFetch);
   }
 
   private int maxFetch(long mean) {
@@ -106,12 +116,36 @@ public final class PrefetchLimiter {
     return mean == 0 ? 0 : (int) (BULK_NANOS / mean);
   }
 
+  /** Reserves memory for a response, unless the response would exceed the limit. */
+  public boolean tryReserve(int bytes) {
+    long before = usedBytes.getAndUpdate(used -> fits(used, bytes) ? used + bytes : used);
+    return fits(before, bytes);
+  }
+
+  private boolean fits(long used, int bytes) {
+    return used == 0 || used + bytes <= maxBytes;
+  }
+
+  public void release(int reservedBytes) {
+    usedBytes.addAndGet(-reservedBytes);
+  }
+
+  /**
+   * Whether a response may be kept. One response that outgrows its reservation may pass the limit.
+   */
+  public boolean accepts(int bytes, int reservedBytes) {
+    return bytes <= reservedBytes || usedBytes.get() - reservedBytes <= maxBytes;
+  }
+
   public void onFetched(int count, int bytes) {
-    meanBytes = Math.max(1, bytes / count);
+    int each = Math.max(1, bytes / count);
+    meanBytes = each;
+    maxBytes = Math.max(maxBytes, (long) threads * each);
   }
 
   /** Records that a job was submitted to the thread pool. */
-  public void onQueued(int count) {
+  public void onQueued(int count, int bytesEach) {
+    usedBytes.addAndGet((long) count * bytesEach);
     messages.addAndGet(count);
     jobs.incrementAndGet();
   }
@@ -120,7 +154,8 @@ public final class PrefetchLimiter {
    * Records that a job has finished or is backing off. A job that is backing off does not count as
    * prefetched, so that one failing message does not stop the fetching from other queues.
    */
-  public void onDequeued(int count) {
+  public void onDequeued(int count, int bytesEach) {
+    usedBytes.addAndGet((long) -count * bytesEach);
     messages.addAndGet(-count);
     jobs.decrementAndGet();
   }
@@ -129,7 +164,8 @@ public final class PrefetchLimiter {
    * Adds the messages of bulk jobs to the number of prefetched messages. A negative count removes
    * them.
    */
-  public void onBulkChanged(int count) {
+  public void onBulkChanged(int count, int bytesEach) {
+    usedBytes.addAndGet((long) count * bytesEach);
     messages.addAndGet(count);
   }
 

@@ -204,7 +204,8 @@ public final class PartitionReader {
                         queue,
                         Math.max(0, offset),
                         PopReceiver.MAX_BATCH_SIZE,
-                        ConsumerGroupSpec.NO_OFFSET),
+                        ConsumerGroupSpec.NO_OFFSET,
+                        true),
                     ProtocolCodes.NOTHING_PULLED))
             .whenComplete((response, failure) -> {
               if (failure == null) {
