@@ -17,4 +17,7 @@
   <changeSet id="outbox" author="escrowmq" runOnChange="true">
     <sqlFile path="escrowmq/flyway/${escrowmq.vendor}/R__escrowmq_outbox.sql" stripComments="true"/>
   </changeSet>
+  <changeSet id="outbox-row-locks" author="escrowmq" dbms="mssql">
+    <sql>alter index all on escrow_outbox set (allow_page_locks = off)</sql>
+  </changeSet>
 </databaseChangeLog>

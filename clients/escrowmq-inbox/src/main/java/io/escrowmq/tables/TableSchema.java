@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The schema that contains an application's tables; on MySQL and MariaDB, a database. Provides the
  * qualified names and the DDL of the tables. Immutable.
  *
- * <p>The only source of DDL is the Flyway scripts in {@code escrowmq/flyway/VENDOR}. In a script, a
- * statement ends with a semicolon at the end of a line, and a comment has a line of its own.
+ * <p>Tables are defined by the Flyway scripts in {@code escrowmq/flyway/VENDOR}. That location must
+ * not change, because an earlier library would fail the validation. In a script, a statement ends
+ * with a semicolon at the end of a line, and a comment has a line of its own.
  */
 public final class TableSchema {
   /** The default schema of each connection. */
@@ -25,6 +26,10 @@ public final class TableSchema {
 
   private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
   private static final String BEFORE_TABLE = "table(?: if not exists)?|on|into|from";
+
+  /** The relay's READPAST skips row locks only, so a page lock would wait for open senders. */
+  private static final String NO_PAGE_LOCKS =
+      "alter index all on escrow_outbox set (allow_page_locks = off);";
 
   private final @Nullable String name;
 
@@ -75,7 +80,9 @@ public final class TableSchema {
   public List<String> statements(DatabaseVendor vendor, ApplicationTable table) {
     // Only Oracle creates an index in the user's schema instead of the table's.
     String keywords = vendor == DatabaseVendor.ORACLE ? BEFORE_TABLE + "|index" : BEFORE_TABLE;
-    return Arrays.stream(read(vendor, table).replaceAll("(?m)^ *--.*\\R", "").split("(?m);$"))
+    String script =
+        read(vendor, table) + (vendor == DatabaseVendor.SQL_SERVER ? NO_PAGE_LOCKS : "");
+    return Arrays.stream(script.replaceAll("(?m)^ *--.*\\R", "").split("(?m);$"))
         .filter(sql -> sql.contains(table.tableName()))
         .map(sql ->
             sql.strip().replaceAll("\\b(" + keywords + ") escrow_", "$1 " + qualify("escrow_")))

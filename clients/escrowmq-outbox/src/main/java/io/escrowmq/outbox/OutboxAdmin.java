@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.PropertyCodec;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class OutboxAdmin {
   private static final String IS_REJECTED = RowStates.startsWith(RowStates.REJECTED);
 
+  /** A table with fewer rows is counted at every call. */
+  private static final int MIN_LARGE_TABLE_ROWS = 1_000;
+
+  private static final long MAX_COUNT_AGE_MS = 60_000;
+
   private final DataSource dataSource;
   private final OutboxTable table;
   private final ClientClock clock;
+  private volatile @Nullable Totals lastLargeCount;
+
+  private record Totals(long rows, long rejected, long oldestMs, long blocked, long atNanos) {}
 
   record Counts(long waitingRows, Duration oldestAge, long rejectedRows, long blockedRows) {
     static final Counts NONE = new Counts(0, Duration.ZERO, 0, 0);
@@ -34,36 +41,67 @@ final class OutboxAdmin {
     this.clock = clock;
   }
 
+  /** Counts the rows. While the table stays large, a count is reused for a millisecond per row. */
   Counts count() throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
-      String sql =
-          """
-          select count(*), count(case when %1$s then 1 end),
-            min(case when not (%1$s) then created_at_ms end), count(case when %2$s then 1 end)
-          from %3$s
-          """
-              .formatted(
-                  IS_REJECTED,
-                  RowStates.startsWith(RowStates.BLOCKED),
-                  connection.dialect().committed(table.name()));
-      return connection.queryAnyServer(sql, List.of(), this::countsOf).get(0);
+      String all = connection.dialect().committed(table.name());
+      String first =
+          "(select state, created_at_ms from "
+              + all
+              + " order by id"
+              + connection.dialect().limit(MIN_LARGE_TABLE_ROWS)
+              + ") first_rows";
+      Totals totals = totalsOf(connection, first);
+      if (totals.rows() < MIN_LARGE_TABLE_ROWS) {
+        lastLargeCount = null;
+        return countsOf(totals);
+      }
+      Totals known = lastLargeCount;
+      if (known == null
+          || TimeUnit.NANOSECONDS.toMillis(clock.nanos() - known.atNanos())
+              >= Math.min(known.rows(), MAX_COUNT_AGE_MS)) {
+        known = totalsOf(connection, all);
+        lastLargeCount = known;
+      }
+      return countsOf(known);
     }
   }
 
-  private Counts countsOf(ResultSet row) throws SQLException {
-    long waiting = row.getLong(1) - row.getLong(2);
-    long ageMs = waiting == 0 ? 0 : Math.max(0, clock.nowMs() - row.getLong(3));
-    return new Counts(waiting, Duration.ofMillis(ageMs), row.getLong(2), row.getLong(4));
+  private Totals totalsOf(RelayConnection connection, String from) throws SQLException {
+    String sql =
+        """
+        select count(*), count(case when %1$s then 1 end),
+          min(case when not (%1$s) then created_at_ms end), count(case when %2$s then 1 end)
+        from %3$s
+        """
+            .formatted(IS_REJECTED, RowStates.startsWith(RowStates.BLOCKED), from);
+    return connection
+        .queryAnyServer(
+            sql,
+            List.of(),
+            row ->
+                new Totals(
+                    row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), clock.nanos()))
+        .get(0);
+  }
+
+  private Counts countsOf(Totals totals) {
+    long waiting = totals.rows() - totals.rejected();
+    long ageMs = waiting == 0 ? 0 : Math.max(0, clock.nowMs() - totals.oldestMs());
+    return new Counts(waiting, Duration.ofMillis(ageMs), totals.rejected(), totals.blocked());
   }
 
   List<RejectedMessage> rejected(int limit) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
+      OutboxDialect dialect = connection.dialect();
+      // The addition keeps optimizers away from the primary key, which has the whole backlog.
       String sql =
-          selectRejected(
-              connection.dialect(),
-              "message_id, topic, properties, created_at_ms, reason",
-              "",
-              limit);
+          "select message_id, topic, properties, created_at_ms, reason from "
+              + dialect.byState(table.name())
+              + " where "
+              + IS_REJECTED
+              + " order by id + 0"
+              + dialect.limit(limit);
       return connection.queryAnyServer(
           sql,
           List.of(),
@@ -86,40 +124,20 @@ final class OutboxAdmin {
   int resolve(@Nullable String messageId, String decision) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
       RowStore store = new RowStore(connection, table);
-      String sql =
-          selectRejected(
-              connection.dialect(),
-              "id, nonce",
-              " and id > ? and message_id = coalesce(?, message_id)",
-              RowStore.MAX_PAGE_ROWS);
+
       int resolved = 0;
       long afterId = 0;
       List<RowId> rows;
       do {
-        rows =
-            connection.query(
-                sql,
-                Arrays.<@Nullable Object>asList(afterId, messageId),
-                row -> new RowId(row.getLong(1), row.getLong(2)));
-        if (!rows.isEmpty()) {
-          resolved += store.resolve(rows, decision);
-          afterId = rows.get(rows.size() - 1).id();
+        rows = store.ids(RowStates.REJECTED, afterId, messageId);
+        for (int from = 0; from < rows.size(); from += RowStore.MAX_PAGE_ROWS) {
+          int to = Math.min(rows.size(), from + RowStore.MAX_PAGE_ROWS);
+          resolved += store.resolve(rows.subList(from, to), decision);
+          afterId = rows.get(to - 1).id();
         }
-      } while (rows.size() == RowStore.MAX_PAGE_ROWS);
+      } while (rows.size() == RowStore.MAX_LISTED_IDS);
+      lastLargeCount = null;
       return resolved;
     }
-  }
-
-  private String selectRejected(
-      OutboxDialect dialect, String columns, String condition, int limit) {
-    return "select "
-        + columns
-        + " from "
-        + dialect.committed(table.name())
-        + " where "
-        + IS_REJECTED
-        + condition
-        + " order by id"
-        + dialect.limit(limit);
   }
 }

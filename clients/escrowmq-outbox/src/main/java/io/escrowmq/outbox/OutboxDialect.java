@@ -30,6 +30,12 @@ enum OutboxDialect {
     };
   }
 
+  /** Returns the order that makes a query for one state follow the index of states. */
+  String orderWithinState() {
+    // With a linguistic NLS_SORT, Oracle takes no order of strings from an ordinary index.
+    return this == MYSQL || this == ORACLE ? "id" : "state, id";
+  }
+
   /** Returns a table reference for reading committed rows without waiting for open transactions. */
   String committed(String table) {
     return this == SQL_SERVER ? table + " with (readcommittedlock, readpast)" : table;

@@ -9,7 +9,10 @@ import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -38,6 +42,11 @@ public final class OutboxRelay implements AutoCloseable {
   private static final long STATUS_TIMEOUT_MS = 2_000;
   private static final long MAX_STATUS_AGE_MS = 1_000;
 
+  /** Tenants often share a pool, whose default size is 10 in HikariCP. */
+  private static final int MAX_CONCURRENT_COUNTS = 8;
+
+  private static final long START_COUNTS_TIMEOUT_MS = 1_000;
+
   /** A busy relay keeps its connection during a wait this short, because the pool may be empty. */
   private static final long MAX_CONNECTION_IDLE_MS = 20;
 
@@ -53,8 +62,9 @@ public final class OutboxRelay implements AutoCloseable {
   private final Thread thread;
   private volatile boolean closed;
   private volatile OutboxAdmin.Counts counts = OutboxAdmin.Counts.NONE;
-  private volatile long countedAtMs;
-  private @Nullable Future<OutboxAdmin.Counts> counting;
+  private volatile long countedAtMs = -MAX_STATUS_AGE_MS;
+  private volatile long countStartedAtMs = Integer.MIN_VALUE;
+  private volatile Future<?> counting = CompletableFuture.completedFuture(true);
 
   private OutboxRelay(
       String name, DataSource dataSource, OutboxTable table, OutboxBrokers brokers) {
@@ -102,13 +112,47 @@ public final class OutboxRelay implements AutoCloseable {
   }
 
   /**
-   * Returns the status. The rows are counted at most once a second. If the count fails or takes
-   * more than 2 seconds, the result has the previous figures and a problem.
+   * Returns the status. The rows are counted at most once a second, and a backlog less often: its
+   * figures can be a millisecond old for each row, up to a minute. If the count fails or takes more
+   * than 2 seconds, the result has the previous figures and a problem.
    */
   public OutboxStatus status() {
+    startCountIfDue(() -> {});
+    return awaitStatus();
+  }
+
+  /**
+   * Returns the {@link #status} of each relay within 3 seconds. Several tables are counted at once.
+   * A table whose turn does not come within a second keeps its previous figures, and is counted
+   * first by the next call.
+   */
+  public static Map<OutboxRelay, OutboxStatus> statuses(Collection<OutboxRelay> relays) {
+    List<Map.Entry<OutboxRelay, Long>> stalestFirst =
+        relays.stream()
+            .map(relay -> Map.entry(relay, relay.countStartedAtMs - relay.context.nowMs()))
+            .sorted(Map.Entry.comparingByValue())
+            .toList();
+    Semaphore permits = new Semaphore(MAX_CONCURRENT_COUNTS);
+    long deadlineNanos =
+        ClientClock.SYSTEM.nanos() + TimeUnit.MILLISECONDS.toNanos(START_COUNTS_TIMEOUT_MS);
+    try {
+      for (Map.Entry<OutboxRelay, Long> next : stalestFirst) {
+        if (permits.tryAcquire(deadlineNanos - ClientClock.SYSTEM.nanos(), TimeUnit.NANOSECONDS)) {
+          next.getKey().startCountIfDue(permits::release);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    Map<OutboxRelay, OutboxStatus> statuses = new LinkedHashMap<>();
+    relays.forEach(relay -> statuses.put(relay, relay.awaitStatus()));
+    return statuses;
+  }
+
+  private OutboxStatus awaitStatus() {
     String problem = stateMachine.problem();
     try {
-      counts = resultOf(startCounting(), STATUS_TIMEOUT_MS);
+      resultOf(counting, countStartedAtMs + STATUS_TIMEOUT_MS - context.nowMs());
     } catch (SQLException e) {
       problem =
           problem != null ? problem : "the rows cannot be counted: " + RelayContext.describe(e);
@@ -125,20 +169,23 @@ public final class OutboxRelay implements AutoCloseable {
         problem);
   }
 
-  private synchronized Future<OutboxAdmin.Counts> startCounting() {
-    if (counting == null
-        || (counting.isDone() && context.nowMs() - countedAtMs >= MAX_STATUS_AGE_MS)) {
-      counting =
-          submit(() -> {
-            try {
-              counts = admin.count();
-              return counts;
-            } finally {
-              countedAtMs = context.nowMs();
-            }
-          });
+  /** Runs {@code onEnd} when the count ends, or at once if no count is due. */
+  private synchronized void startCountIfDue(Runnable onEnd) {
+    if (!counting.isDone() || context.nowMs() - countedAtMs < MAX_STATUS_AGE_MS) {
+      onEnd.run();
+      return;
     }
-    return counting;
+    countStartedAtMs = context.nowMs();
+    counting =
+        submit(() -> {
+          try {
+            counts = admin.count();
+            return counts;
+          } finally {
+            countedAtMs = context.nowMs();
+            onEnd.run();
+          }
+        });
   }
 
   /**

@@ -27,6 +27,9 @@ final class RowDispatcher {
   private static final long MAX_LINGER_MS = 20;
   private static final long POLLS_PER_AUDIT = 30;
 
+  /** The longest wait of a page of resolved rows for the rows that are on their way. */
+  private static final long MAX_RELEASE_PAUSE_MS = 1_000;
+
   private final OutboxBrokers brokers;
   private final RowStore store;
   private final RelayLease lease;
@@ -34,6 +37,7 @@ final class RowDispatcher {
   private final RouteResolver routes;
   private final RowScanner scanner;
   private final RowRouter router;
+  private final RowReleaser releaser;
   private final Map<String, BrokerSession> sessions = new TreeMap<>();
   private boolean soleBrokerConsidered;
 
@@ -44,6 +48,10 @@ final class RowDispatcher {
   private long routedUpToId;
 
   private long nextScanMs;
+  private long nextReleaseMs;
+
+  /** Whether a scan since the last release has found less than a batch of new rows. */
+  private boolean caughtUp;
 
   RowDispatcher(OutboxBrokers brokers, RowStore store, RelayLease lease, RelayContext context)
       throws SQLException {
@@ -54,6 +62,7 @@ final class RowDispatcher {
     this.routes = new RouteResolver(brokers, context);
     this.scanner = new RowScanner(store);
     this.router = new RowRouter(store, scanner, lease, routes, context);
+    this.releaser = new RowReleaser(store, router, lease);
     readStates();
   }
 
@@ -64,6 +73,7 @@ final class RowDispatcher {
   private void readStates() throws SQLException {
     scanner.verifyFloors();
     router.readStates();
+    releaser.readStates();
     for (String broker : store.firstIds(RowStates.ASSIGNED).keySet()) {
       session(broker).setHasAssignedRows(true);
     }
@@ -82,7 +92,9 @@ final class RowDispatcher {
                 && !session.isAppending());
     routes.poll();
     scanner.poll();
-    router.poll();
+    if (router.hasRejected()) {
+      releaser.readStates();
+    }
     if (lease.heartbeat() % POLLS_PER_AUDIT != 0) {
       context.wake();
     } else if (store.maxId() > 0) {
@@ -97,7 +109,7 @@ final class RowDispatcher {
     for (BrokerSession session : sessions.values()) {
       session.advance();
     }
-    if (router.releaseResolved()) {
+    if (releaser.releaseOrphans() || releaseResolvedIfDue()) {
       onReleased();
       return;
     }
@@ -109,6 +121,30 @@ final class RowDispatcher {
       session.clearProblemIfIdle();
       session.listenForWakeUp();
     }
+    if (isReleaseDue()) {
+      context.signal();
+    }
+  }
+
+  private boolean releaseResolvedIfDue() throws SQLException {
+    if (!isReleaseDue()) {
+      return false;
+    }
+    releaser.releaseResolved();
+    caughtUp = false;
+    nextReleaseMs = context.nowMs() + MAX_RELEASE_PAUSE_MS;
+    return true;
+  }
+
+  /** Released rows have low ids and are sent first, so other rows get a turn between two pages. */
+  private boolean isReleaseDue() {
+    return releaser.hasResolved()
+        && (context.nowMs() >= nextReleaseMs
+            || (caughtUp && sessions.values().stream().noneMatch(RowDispatcher::hasSendableRows)));
+  }
+
+  private static boolean hasSendableRows(BrokerSession session) {
+    return session.hasAssignedRows() && session.problem().isEmpty();
   }
 
   private void dispatchNewIfDue() throws SQLException {
@@ -173,6 +209,7 @@ final class RowDispatcher {
       routedUpToId = Long.MAX_VALUE;
       boolean fillsBatch =
           rows.stream().mapToLong(OutboxRow::bodyBytes).sum() >= OutboxBrokers.MAX_BATCH_BYTES;
+      caughtUp |= !fillsBatch;
       nextScanMs =
           rows.isEmpty() || fillsBatch
               ? 0
@@ -242,9 +279,7 @@ final class RowDispatcher {
         && (context.isWoken()
             || awaitsRoutes
             || sessions.values().stream()
-                .anyMatch(session ->
-                    session.isAppending()
-                        || (session.hasAssignedRows() && session.problem().isEmpty())));
+                .anyMatch(session -> session.isAppending() || hasSendableRows(session)));
   }
 
   /** Whether rows may be waiting for more than the next batch. */

@@ -31,10 +31,6 @@ final class RowRouter {
   private final RelayContext context;
   private final Map<String, Deferral> deferrals = new TreeMap<>();
   private boolean hasRejected;
-  private boolean hasResolved;
-
-  /** Whether rows may be blocked although no row is rejected, as after a deletion with SQL. */
-  private boolean mayHaveOrphans;
 
   private record Deferral(long firstId, long retryAtMs, String reason) {}
 
@@ -53,13 +49,12 @@ final class RowRouter {
     this.context = context;
   }
 
-  /** Finds the rows that another session has deferred, rejected or blocked. */
+  /** Finds the rows that another session has deferred. */
   void readStates() throws SQLException {
     store
         .firstIds(RowStates.DEFERRED)
         .forEach((topic, id) ->
             deferrals.putIfAbsent(topic, new Deferral(id, 0, "the topic was unavailable")));
-    readRejectionState();
   }
 
   boolean hasWaitingRows() {
@@ -72,18 +67,13 @@ final class RowRouter {
         .map(topic -> "messages to " + topic.getKey() + " wait: " + topic.getValue().reason());
   }
 
-  /** Looks for decisions of operators. */
-  void poll() throws SQLException {
-    if (hasRejected) {
-      readRejectionState();
-    }
+  /** Whether a row may be rejected or resolved. */
+  boolean hasRejected() {
+    return hasRejected;
   }
 
-  private void readRejectionState() throws SQLException {
-    Optional<String> state = store.rejectionState();
-    hasRejected = state.isPresent();
-    mayHaveOrphans = state.isEmpty();
-    hasResolved = state.orElse("").startsWith(RowStates.RESOLVED);
+  void setHasRejected(boolean found) {
+    hasRejected = found;
   }
 
   /**
@@ -130,39 +120,6 @@ final class RowRouter {
       }
     }
     triage.apply(state);
-  }
-
-  /**
-   * Applies one page of operators' decisions, and returns false if there are none. A resolved row
-   * changes after its blocked rows, so that the next relay continues an interrupted release. The
-   * caller routes no rows in between, because they would be blocked again.
-   */
-  boolean releaseResolved() throws SQLException {
-    if (mayHaveOrphans) {
-      List<OutboxRow> orphans = store.readBlocked();
-      move(orphans, RowStates.BLOCKED, RowStates.NEW, null);
-      mayHaveOrphans = !orphans.isEmpty();
-      return mayHaveOrphans;
-    }
-    if (!hasResolved) {
-      return false;
-    }
-    List<OutboxRow> discarded = store.readResolved(RowStates.DISCARD);
-    List<OutboxRow> resolved =
-        discarded.isEmpty() ? store.readResolved(RowStates.RESEND) : discarded;
-    if (resolved.isEmpty()) {
-      hasResolved = false;
-      return false;
-    }
-    List<OutboxRow> blocked = store.readBlockedBy(resolved);
-    if (!blocked.isEmpty()) {
-      move(blocked, RowStates.BLOCKED, RowStates.NEW, null);
-    } else if (discarded.isEmpty()) {
-      move(resolved, RowStates.RESOLVED, RowStates.NEW, null);
-    } else {
-      store.discard(discarded, lease);
-    }
-    return true;
   }
 
   /** Makes one page of each deferred topic new if its retry is due. Returns whether any was. */

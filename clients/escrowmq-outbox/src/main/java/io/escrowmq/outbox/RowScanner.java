@@ -1,11 +1,14 @@
 package io.escrowmq.outbox;
 
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Reads the first rows of a state without passing the index entries of deleted rows again and
@@ -21,11 +24,18 @@ import java.util.Set;
 final class RowScanner {
   private static final int MAX_SWEEP_IDS = 20_000;
   private static final int MIN_FINAL_ID_STEP = 1_000;
+  private static final int MAX_RETURNED_ROWS = 20_000;
 
   private final RowStore store;
 
-  /** For each state, an id at or below which the state has no rows. */
+  /** For each state, an id at or below which the state has no rows, except {@link #returned}. */
   private final Map<String, Long> floors = new HashMap<>();
+
+  /**
+   * The rows that became new again at or below the floor. A lower floor would expose all deleted
+   * rows above them.
+   */
+  private final NavigableSet<RowId> returned = new TreeSet<>(Comparator.comparingLong(RowId::id));
 
   private final Set<String> openWriters = new HashSet<>();
   private long highestId;
@@ -44,10 +54,19 @@ final class RowScanner {
 
   /** Whether the last {@link #readNew} may have left committed rows unread. */
   boolean hasBacklog() {
-    return backlog;
+    return backlog || !returned.isEmpty();
   }
 
   List<OutboxRow> readNew() throws SQLException {
+    while (!returned.isEmpty()) {
+      List<RowId> page = returned.stream().limit(RowStore.MAX_PAGE_ROWS).toList();
+      List<OutboxRow> remaining = store.readAgain(page, RowStates.NEW, null);
+      page.forEach(returned::remove);
+      if (!remaining.isEmpty()) {
+        returned.addAll(OutboxRow.ids(remaining));
+        return remaining;
+      }
+    }
     List<OutboxRow> rows =
         sweepEndId == 0
             ? List.of()
@@ -88,9 +107,17 @@ final class RowScanner {
 
   void onMoved(List<OutboxRow> rows, String state) {
     long below = rows.stream().mapToLong(OutboxRow::id).min().orElseThrow() - 1;
-    floors.computeIfPresent(state, (same, floor) -> Math.min(floor, below));
-    if (state.equals(RowStates.NEW)) {
-      sweepAfterId = Math.min(sweepAfterId, below);
+    if (!state.equals(RowStates.NEW)) {
+      floors.computeIfPresent(state, (same, floor) -> Math.min(floor, below));
+      return;
+    }
+    long floor = floors.getOrDefault(state, 0L);
+    rows.stream().filter(row -> row.id() <= floor).forEach(row -> returned.add(row.rowId()));
+    sweepAfterId = Math.min(sweepAfterId, Math.max(floor, below));
+    if (returned.size() > MAX_RETURNED_ROWS) {
+      sweepAfterId = returned.first().id() - 1;
+      floors.put(state, sweepAfterId);
+      returned.clear();
     }
   }
 
@@ -98,7 +125,8 @@ final class RowScanner {
   void verifyFloors() throws SQLException {
     floors.keySet().retainAll(Set.of(RowStates.NEW));
     long floor = floors.getOrDefault(RowStates.NEW, 0L);
-    if (floor > 0 && !upTo(floor, store.read(RowStates.NEW, 0, 1)).isEmpty()) {
+    if (floor > 0
+        && !returned.containsAll(OutboxRow.ids(upTo(floor, store.read(RowStates.NEW, 0, 1))))) {
       throw new SQLException(
           "a new row has an old id, which delays and can reorder messages; do not restart or cache the sequence of the outbox's ids");
     }

@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +23,9 @@ final class RowStore {
    * allows 2,100 parameters.
    */
   static final int MAX_PAGE_ROWS = 999;
+
+  /** The largest result of {@link #ids}, which occupies about 4 MB. */
+  static final int MAX_LISTED_IDS = 100_000;
 
   private static final int MAX_INLINE_BODY_BYTES = 8 << 10;
   private static final int MAX_REASON_CHARACTERS = 1_000;
@@ -44,36 +47,80 @@ final class RowStore {
     // With an equality, PostgreSQL may follow the primary key through the rows of all states.
     return dialect() == OutboxDialect.POSTGRESQL
         ? select(
+            table,
             "(state, id) > (?, ?) and state <= ?",
             List.of(state, afterId, state),
             "state, id",
             limit)
         : select(
+            dialect().byState(table),
             "state = ? and id > ?",
             List.of(state, afterId),
-            dialect() == OutboxDialect.MYSQL ? "id" : "state, id",
+            dialect().orderWithinState(),
             limit);
   }
 
-  List<OutboxRow> readResolved(String decision) throws SQLException {
+  /**
+   * Returns the first rows above an id in all states with a prefix, in the order of ids. The
+   * database sorts all rows of these states, so one call returns many pages.
+   *
+   * @param messageId null for all messages
+   */
+  List<RowId> ids(String prefix, long afterId, @Nullable String messageId) throws SQLException {
+    // The additions keep optimizers away from the primary key, which has the rows of all states.
+    String sql =
+        "select id, nonce from "
+            + dialect().byState(table)
+            + " where "
+            + RowStates.startsWith(prefix)
+            + " and id + 0 > ? and message_id = coalesce(?, message_id) order by id + 0"
+            + dialect().limit(MAX_LISTED_IDS);
+    return connection.query(
+        sql,
+        Arrays.<@Nullable Object>asList(afterId, messageId),
+        row -> new RowId(row.getLong(1), row.getLong(2)));
+  }
+
+  /**
+   * Returns those of the rows that are still in a state, in the order of ids.
+   *
+   * @param state the state, or its prefix
+   * @param reason null for any reason
+   */
+  List<OutboxRow> readAgain(List<RowId> rows, String state, @Nullable String reason)
+      throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>();
+    String condition = isInState(state, values) + " and " + isOneOf(rows, values);
+    if (reason != null) {
+      condition += " and reason = ?";
+      values.add(reason);
+    }
+    return select(dialect().byId(table), condition, values, "id", MAX_PAGE_ROWS);
+  }
+
+  /**
+   * Returns the first blocked rows with the keys of the given rows, key by key in the order of ids.
+   */
+  List<OutboxRow> readBlockedBy(List<OutboxRow> rows) throws SQLException {
+    long keyHash = rows.get(0).keyHash();
+    if (rows.stream().allMatch(row -> row.keyHash() == keyHash)) {
+      return read(RowStates.BLOCKED + keyHash, 0, MAX_PAGE_ROWS);
+    }
+    List<@Nullable Object> values = new ArrayList<>();
     return select(
-        RowStates.startsWith(RowStates.RESOLVED) + " and reason = ?",
-        List.of(decision),
+        dialect().byState(table),
+        hasKeyOf(RowStates.BLOCKED, rows, values),
+        values,
         "state, id",
         MAX_PAGE_ROWS);
   }
 
-  List<OutboxRow> readBlocked() throws SQLException {
-    return select(RowStates.startsWith(RowStates.BLOCKED), List.of(), "state, id", MAX_PAGE_ROWS);
-  }
-
-  List<OutboxRow> readBlockedBy(List<OutboxRow> rows) throws SQLException {
-    List<@Nullable Object> values = new ArrayList<>();
-    return select(hasKeyOf(RowStates.BLOCKED, rows, values), values, "state, id", MAX_PAGE_ROWS);
-  }
-
   private List<OutboxRow> select(
-      String condition, List<? extends @Nullable Object> values, String order, int limit)
+      String from,
+      String condition,
+      List<? extends @Nullable Object> values,
+      String order,
+      int limit)
       throws SQLException {
     OutboxDialect dialect = dialect();
     String sql =
@@ -83,7 +130,7 @@ final class RowStore {
             + " case when body_bytes <= "
             + MAX_INLINE_BODY_BYTES
             + " then body end from "
-            + dialect.byState(table)
+            + from
             + " where "
             + condition
             + " order by "
@@ -161,6 +208,9 @@ final class RowStore {
 
   /** Returns the lowest id of each state with a prefix, by the rest of the state. */
   Map<String, Long> firstIds(String prefix) throws SQLException {
+    if (dialect() == OutboxDialect.POSTGRESQL) {
+      return firstIdsBySkipping(prefix);
+    }
     String sql =
         "select state, min(id) from "
             + dialect().byState(table)
@@ -174,20 +224,39 @@ final class RowStore {
     return ids;
   }
 
-  /** Returns a resolved state if there is one, else a rejected state, else empty. */
-  Optional<String> rejectionState() throws SQLException {
+  /** Reads one row of each state, because PostgreSQL's {@code group by} reads all rows. */
+  private Map<String, Long> firstIdsBySkipping(String prefix) throws SQLException {
+    String sql =
+        "select state, id from "
+            + table
+            + " where state > ? and "
+            + RowStates.startsWith(prefix)
+            + " order by state, id limit 1";
+    Map<String, Long> ids = new TreeMap<>();
+    String state = prefix;
+    while (true) {
+      List<Map.Entry<String, Long>> next =
+          connection.query(sql, List.of(state), row -> Map.entry(row.getString(1), row.getLong(2)));
+      if (next.isEmpty()) {
+        return ids;
+      }
+      state = next.get(0).getKey();
+      ids.put(state.substring(prefix.length()), next.get(0).getValue());
+    }
+  }
+
+  /** Whether a row is in a state with the prefix. */
+  boolean hasRows(String prefix) throws SQLException {
     String from =
         dialect() == OutboxDialect.SQL_SERVER ? dialect().byId(table) : dialect().byState(table);
     String sql =
         "select state from "
             + from
-            + " where state > '"
-            + RowStates.REJECTED
-            + "' and state < '"
-            + RowStates.DEFERRED
-            + "' order by state desc"
+            + " where "
+            + RowStates.startsWith(prefix)
+            + (dialect() == OutboxDialect.ORACLE ? "" : " order by state")
             + dialect().limit(1);
-    return connection.query(sql, List.of(), row -> row.getString(1)).stream().findFirst();
+    return !connection.query(sql, List.of(), row -> row.getString(1)).isEmpty();
   }
 
   long maxId() throws SQLException {
@@ -243,6 +312,9 @@ final class RowStore {
 
   /** Deletes rows that were not sent, provided that the lease is still held. */
   void discard(List<OutboxRow> rows, RelayLease lease) throws SQLException {
+    if (rows.isEmpty()) {
+      return;
+    }
     List<@Nullable Object> values = new ArrayList<>();
     String sql =
         dialect().delete(table)
@@ -274,13 +346,20 @@ final class RowStore {
             : reason
                 .substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS))
                 .replace('\0', ' '));
-    values.add(from.endsWith(":") ? from + "%" : from);
+
     String assignments =
         "state = " + (to.endsWith(":") ? "concat(?, key_hash)" : "?") + ", reason = ?";
-    // The concatenation keeps optimizers away from the index of states.
     return dialect().update(table, assignments)
-        + " where concat(state, '') like ? and "
+        + " where "
+        + isInState(from, values)
+        + " and "
         + isOneOf(rows, values);
+  }
+
+  private static String isInState(String stateOrPrefix, List<@Nullable Object> values) {
+    values.add(stateOrPrefix.endsWith(":") ? stateOrPrefix + "%" : stateOrPrefix);
+    // The concatenation keeps optimizers away from the index of states.
+    return "concat(state, '') like ?";
   }
 
   private static void requireAll(int expected, int found) throws SQLException {

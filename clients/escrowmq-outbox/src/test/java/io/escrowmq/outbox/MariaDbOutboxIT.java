@@ -65,7 +65,7 @@ class MariaDbOutboxIT extends OutboxContract {
               });
       RelayConnection reader = new RelayConnection(pool);
       RowStore store = new RowStore(reader, TABLE);
-      assertThat(store.readBlocked()).isEmpty();
+      assertThat(store.read(RowStates.NEW, 0, 1)).isEmpty();
       reader.close();
       Connection stale = pooled.getAndSet(null);
       SteppedRelay privileged = new SteppedRelay(pool, TABLE, brokers);
@@ -78,10 +78,15 @@ class MariaDbOutboxIT extends OutboxContract {
       privileged.run(2_000);
       assertThat(brokers.bodies()).containsExactly("once");
 
-      assertThat(store.readBlocked()).isEmpty();
+      assertThat(store.read(RowStates.NEW, 0, 1)).isEmpty();
       reader.close();
       pooled.getAndSet(stale).close();
-      assertThatThrownBy(store::readBlocked).matches(SqlErrors::isReadOnly);
+      assertThatThrownBy(() -> store.read(RowStates.NEW, 0, 1)).matches(SqlErrors::isReadOnly);
     }
+  }
+
+  @Test
+  void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
+    assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
   }
 }

@@ -58,4 +58,9 @@ class MySqlOutboxIT extends OutboxContract {
     assertThat(database.column("select distinct lock_mode from performance_schema.data_locks"))
         .containsOnly("IX", "X,REC_NOT_GAP");
   }
+
+  @Test
+  void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
+    assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
+  }
 }

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,6 +202,38 @@ abstract class OutboxContract {
     relay.run(1_000);
     assertDrained();
     assertThat(brokers.bodies()).containsExactly("0a", "2a", "0b", "0c", "1b", "0d");
+  }
+
+  /** Too slow to repeat on every database in every build. */
+  void assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
+    List<String> bodies = IntStream.range(0, 2_200).mapToObj(Integer::toString).toList();
+    brokers.refusedBodies.addAll(List.of("discarded", "1500"));
+    String discarded = database.send(keyed("0", "discarded"));
+    try (Connection sender = database.connect()) {
+      for (String body : bodies) {
+        TABLE.send(sender, keyed("0", body));
+      }
+    }
+    relay.run(100);
+    assertThat(relay.admin.resolve(discarded, RowStates.DISCARD)).isOne();
+    database.send(keyed("0", "last"));
+    database.send(Outgoing.to("other", "passes"));
+
+    relay.step(1_000);
+    for (int step = 0; step < 50 && !brokers.bodies().contains("passes"); step++) {
+      relay.step(0);
+    }
+    assertThat(brokers.bodies().indexOf("passes")).isBetween(0, RowStore.MAX_PAGE_ROWS);
+
+    relay = new SteppedRelay(database, brokers);
+    relay.run(5_000);
+    assertThat(brokers.bodies()).last().isEqualTo("1499");
+    brokers.refusedBodies.clear();
+    assertThat(relay.admin.resolve(null, RowStates.RESEND)).isOne();
+    relay.run(2_000);
+    assertThat(brokers.bodies().stream().filter(body -> !body.equals("passes")).toList())
+        .isEqualTo(Stream.concat(bodies.stream(), Stream.of("last")).toList());
+    assertDrained();
   }
 
   @Test

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.tables.DatabaseVendor;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class OutboxRelayIT {
@@ -38,6 +40,34 @@ class OutboxRelayIT {
       SteppedRelay next = new SteppedRelay(database, brokers);
       next.step(0);
       assertThat(next.machine.isLeader()).isTrue();
+    }
+  }
+
+  @Test
+  void theTablesOfTenantsAreCountedAtTheSameTime() throws Exception {
+    CountDownLatch counting = new CountDownLatch(2);
+    TestDatabase.Interceptor awaitsTheOtherCount =
+        statement -> {
+          if (Thread.currentThread().getName().contains("outbox-call")) {
+            counting.countDown();
+            counting.await();
+          }
+          return statement.call();
+        };
+    FakeBrokers brokers = new FakeBrokers();
+    brokers.down.add("a");
+    try (TestDatabase database = TestDatabase.h2("Regular", DatabaseVendor.H2);
+        OutboxRelay north =
+            OutboxRelay.start(
+                "north", database.pool(awaitsTheOtherCount), OutboxTable.create(), brokers);
+        OutboxRelay south =
+            OutboxRelay.start(
+                "south", database.pool(awaitsTheOtherCount), OutboxTable.create(), brokers)) {
+      database.send(Outgoing.to("t", "waits"));
+
+      assertThat(OutboxRelay.statuses(List.of(north, south)).values())
+          .extracting(OutboxStatus::waitingRows)
+          .containsExactly(1L, 1L);
     }
   }
 }

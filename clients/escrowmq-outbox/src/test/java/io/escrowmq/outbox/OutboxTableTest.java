@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
@@ -44,5 +46,12 @@ class OutboxTableTest {
                   "select concat_ws(' ', state, message_id, key_hash, utf8tostring(properties)) from escrow_outbox"))
           .containsExactly("new ID -5133527683073315905 __SHARDINGKEY\1k\2UNIQ_KEY\1ID\2");
     }
+  }
+
+  @Test
+  void sqlServerTakesNoPageLocks() {
+    assertThat(
+            TableSchema.of("bank").statements(DatabaseVendor.SQL_SERVER, ApplicationTable.OUTBOX))
+        .endsWith("alter index all on bank.escrow_outbox set (allow_page_locks = off)");
   }
 }

@@ -127,8 +127,13 @@ class PostgresOutboxIT extends OutboxContract {
   void trustsNoEmptyResultOfAFormerPrimary() throws Exception {
     database.execute("set default_transaction_read_only = on");
     try (RelayConnection connection = new RelayConnection(database.pool(Callable::call))) {
-      assertThatThrownBy(new RowStore(connection, TABLE)::readBlocked)
+      assertThatThrownBy(() -> new RowStore(connection, TABLE).ids(RowStates.BLOCKED, 0, null))
           .matches(SqlErrors::isReadOnly);
     }
+  }
+
+  @Test
+  void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
+    assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
   }
 }

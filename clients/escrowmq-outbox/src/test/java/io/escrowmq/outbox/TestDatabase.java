@@ -42,8 +42,10 @@ final class TestDatabase implements AutoCloseable {
 
   void createTables(TableSchema schema, DatabaseVendor vendor) throws SQLException {
     for (String sql : schema.statements(vendor, ApplicationTable.OUTBOX)) {
-      // H2 has neither SQL Server's collations nor Oracle's ordered sequences.
-      execute(sql.replace(" collate Latin1_General_BIN2", "").replace(" order)", ")"));
+      // H2 lacks SQL Server's collations and lock options, and Oracle's ordered sequences.
+      if (!sql.contains("allow_page_locks")) {
+        execute(sql.replace(" collate Latin1_General_BIN2", "").replace(" order)", ")"));
+      }
     }
   }
 

@@ -48,10 +48,10 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     Outbox outbox = beans.getBean(Outbox.class);
     boolean healthy = server.up() && problems.isEmpty();
     Map<String, Object> tables = new TreeMap<>();
-    for (OutboxRelay relay : outbox.relays()) {
-      OutboxStatus table = relay.status();
-      tables.put(relay.name(), detailsOf(table));
-      healthy &= problemOf(table).isEmpty();
+    for (Map.Entry<OutboxRelay, OutboxStatus> table :
+        OutboxRelay.statuses(outbox.relays()).entrySet()) {
+      tables.put(table.getKey().name(), detailsOf(table.getValue()));
+      healthy &= problemOf(table.getValue()).isEmpty();
     }
     Map<String, Object> details = new LinkedHashMap<>(server.details());
     details.putAll(problems);

@@ -32,15 +32,16 @@ public final class EscrowOutboxEndpoint {
   @ReadOperation
   public Map<String, Map<String, Object>> tables() {
     Map<String, Map<String, Object>> tables = new TreeMap<>();
-    for (OutboxRelay relay : outbox.relays()) {
-      Map<String, Object> details = ApplicationHealth.detailsOf(relay.status());
-      try {
-        details.put("rejected", relay.rejected(MAX_LISTED_MESSAGES));
-      } catch (SQLException e) {
-        details.put("problem", "the rejected rows cannot be read: " + e.getMessage());
-      }
-      tables.put(relay.name(), details);
-    }
+    OutboxRelay.statuses(outbox.relays())
+        .forEach((relay, status) -> {
+          Map<String, Object> details = ApplicationHealth.detailsOf(status);
+          try {
+            details.put("rejected", relay.rejected(MAX_LISTED_MESSAGES));
+          } catch (SQLException e) {
+            details.put("problem", "the rejected rows cannot be read: " + e.getMessage());
+          }
+          tables.put(relay.name(), details);
+        });
     return tables;
   }
 

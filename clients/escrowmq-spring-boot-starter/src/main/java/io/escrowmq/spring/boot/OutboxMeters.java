@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** The metrics of the outbox tables, summed over all tenants. Thread-safe. */
@@ -70,8 +69,7 @@ final class OutboxMeters implements MeterBinder {
   /** Shares one snapshot among the meters, so that a slow database delays a scrape only once. */
   private synchronized LongStream values(ToLongFunction<OutboxStatus> figure) {
     if (System.nanoTime() - snapshotNanos >= MAX_SNAPSHOT_AGE_NANOS) {
-      Map<OutboxRelay, OutboxStatus> current =
-          outbox.get().relays().stream().collect(Collectors.toMap(it -> it, OutboxRelay::status));
+      Map<OutboxRelay, OutboxStatus> current = OutboxRelay.statuses(outbox.get().relays());
       snapshot.forEach((relay, last) -> {
         if (!current.containsKey(relay)) {
           earlierSent += last.sentMessages();
