@@ -291,7 +291,7 @@ public final class Fence {
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock).deleteAll(database, "step_id", olderThan);
+    return new OldRowDeleter(table, clock).deleteAll(database, olderThan);
   }
 
   /**

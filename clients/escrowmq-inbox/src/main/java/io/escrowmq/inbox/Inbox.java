@@ -296,8 +296,7 @@ public final class Inbox {
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock)
-        .deleteAll(database, "consumer_group, message_key", olderThan);
+    return new OldRowDeleter(table, clock).deleteAll(database, olderThan);
   }
 
   /**
@@ -305,7 +304,19 @@ public final class Inbox {
    * is interrupted.
    */
   public int clean(DataSource database, String group, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock).deleteOfGroup(database, group, olderThan);
+    return new OldRowDeleter(table, clock).deleteOfGroup(database, group, olderThan, null);
+  }
+
+  /**
+   * Like {@link #clean(DataSource, String, Duration)}, but skips the ages that an earlier call has
+   * covered. Cleaning reads the rows of all groups within its ages, so this form suits a table in
+   * which another group keeps its rows much longer.
+   *
+   * @param youngerThan older rows are neither read nor deleted
+   */
+  public int clean(DataSource database, String group, Duration olderThan, Duration youngerThan)
+      throws SQLException {
+    return new OldRowDeleter(table, clock).deleteOfGroup(database, group, olderThan, youngerThan);
   }
 
   /**

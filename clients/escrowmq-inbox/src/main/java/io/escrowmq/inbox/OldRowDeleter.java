@@ -12,22 +12,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes, in short transactions, the inbox or step rows that are old by both the given clock and
- * the database's. Thread-safe.
+ * the database's. Each statement covers a time range with about one batch of rows, so no statement
+ * passes the rows of an earlier one again. Thread-safe.
  */
 final class OldRowDeleter {
 
   /** Oracle accepts at most 1,000 values in a list. */
   private static final int BATCH_SIZE = 1000;
 
+  private static final String IN_RANGE = " where processed_at_ms > ? and processed_at_ms <= ?";
+
   private final String table;
   private final Clock clock;
 
   @FunctionalInterface
   private interface Deletion {
-    int run(Connection connection, long beforeMs) throws SQLException;
+    int run(Connection connection, long afterMs, long untilMs) throws SQLException;
   }
 
   OldRowDeleter(String table, Clock clock) {
@@ -35,126 +39,137 @@ final class OldRowDeleter {
     this.clock = clock;
   }
 
-  /**
-   * Deletes all old rows, and returns their number.
-   *
-   * @param key the columns of the primary key
-   */
-  int deleteAll(DataSource database, String key, Duration olderThan) throws SQLException {
-    return run(
-        database,
-        olderThan,
-        (connection, beforeMs) -> {
-          int deleted = 0;
-          int last;
-          do {
-            last = deleteBatch(connection, key, beforeMs);
-            deleted += last;
-          } while (last > 0);
-          return deleted;
-        });
+  /** Deletes all old rows, and returns their number. Ends early on an interrupt. */
+  int deleteAll(DataSource database, Duration olderThan) throws SQLException {
+    return run(database, olderThan, null, this::deleteRange);
   }
 
   /**
-   * Deletes the old inbox rows of one group, and returns their number. Ends early on an interrupt.
+   * Like {@link #deleteAll}, for the inbox rows of one group.
+   *
+   * @param youngerThan null for no limit
    */
-  int deleteOfGroup(DataSource database, String group, Duration olderThan) throws SQLException {
+  int deleteOfGroup(
+      DataSource database, String group, Duration olderThan, @Nullable Duration youngerThan)
+      throws SQLException {
     return run(
-        database, olderThan, (connection, beforeMs) -> deleteOfGroup(connection, group, beforeMs));
+        database,
+        olderThan,
+        youngerThan,
+        (connection, afterMs, untilMs) -> deleteOfGroup(connection, group, afterMs, untilMs));
   }
 
   /**
    * Reads keys without locks and deletes by primary key, because a delete on MySQL locks every row
-   * that it scans. Each page resumes at the previous page's time, to pass other groups' rows once.
+   * that it scans.
    */
-  private int deleteOfGroup(Connection connection, String group, long beforeMs)
+  private int deleteOfGroup(Connection connection, String group, long afterMs, long untilMs)
       throws SQLException {
     InboxDialect dialect = InboxDialect.of(connection);
+    // The case keeps optimizers away from the primary key, which has all rows of the group.
     String sql =
-        "select message_key, processed_at_ms from "
+        "select message_key from "
             + table
-            + " where consumer_group = ? and processed_at_ms >= ? and processed_at_ms < ?"
-            + " order by processed_at_ms"
-            + dialect.limit(BATCH_SIZE);
-    int deleted = 0;
-    long fromMs = 0;
-    int last;
-    do {
-      List<String> keys = new ArrayList<>();
-      try (PreparedStatement select = connection.prepareStatement(sql)) {
-        select.setString(1, group);
-        select.setLong(2, fromMs);
-        select.setLong(3, beforeMs);
-        try (ResultSet rows = select.executeQuery()) {
-          while (rows.next()) {
-            keys.add(dialect.readKey(rows, 1));
-            fromMs = rows.getLong(2);
-          }
+            + IN_RANGE
+            + " and case when consumer_group = ? then 1 else 0 end = 1";
+    List<String> keys = new ArrayList<>();
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      select.setLong(1, afterMs);
+      select.setLong(2, untilMs);
+      select.setString(3, group);
+      try (ResultSet rows = select.executeQuery()) {
+        while (rows.next()) {
+          keys.add(dialect.readKey(rows, 1));
         }
       }
-      // If another instance has deleted these rows, that instance continues.
-      last = keys.isEmpty() ? 0 : deleteKeys(connection, group, keys, beforeMs);
-      deleted += last;
-    } while (last > 0 && !Thread.currentThread().isInterrupted());
+    }
+    int deleted = 0;
+    for (int from = 0; from < keys.size(); from += BATCH_SIZE) {
+      deleted +=
+          deleteKeys(
+              connection,
+              group,
+              keys.subList(from, Math.min(keys.size(), from + BATCH_SIZE)),
+              afterMs,
+              untilMs);
+    }
     return deleted;
   }
 
-  private int deleteKeys(Connection connection, String group, List<String> keys, long beforeMs)
+  private int deleteKeys(
+      Connection connection, String group, List<String> keys, long afterMs, long untilMs)
       throws SQLException {
     String sql =
-        "delete from %s where consumer_group = ? and processed_at_ms < ? and message_key in (%s)"
-            .formatted(table, String.join(", ", Collections.nCopies(keys.size(), "?")));
+        "delete from %s%s and consumer_group = ? and message_key in (%s)"
+            .formatted(table, IN_RANGE, String.join(", ", Collections.nCopies(keys.size(), "?")));
     try (PreparedStatement delete = connection.prepareStatement(sql)) {
-      delete.setString(1, group);
-      delete.setLong(2, beforeMs);
+      delete.setLong(1, afterMs);
+      delete.setLong(2, untilMs);
+      delete.setString(3, group);
       for (int i = 0; i < keys.size(); i++) {
-        delete.setString(3 + i, keys.get(i));
+        delete.setString(4 + i, keys.get(i));
       }
       return delete.executeUpdate();
     }
   }
 
-  private int run(DataSource database, Duration olderThan, Deletion deletion) throws SQLException {
+  private int deleteRange(Connection connection, long afterMs, long untilMs) throws SQLException {
+    try (PreparedStatement delete =
+        connection.prepareStatement("delete from " + table + IN_RANGE)) {
+      delete.setLong(1, afterMs);
+      delete.setLong(2, untilMs);
+      return delete.executeUpdate();
+    }
+  }
+
+  private int run(
+      DataSource database, Duration olderThan, @Nullable Duration youngerThan, Deletion deletion)
+      throws SQLException {
     // The clock is read first, because a connection may take long to get.
     long startMs = clock.millis();
     return PooledConnections.withAutoCommit(
         database,
-        connection ->
-            deletion.run(
-                connection, Math.min(startMs, databaseMs(connection)) - olderThan.toMillis()));
+        connection -> {
+          long nowMs = Math.min(startMs, databaseMs(connection));
+          long lastMs = nowMs - olderThan.toMillis() - 1;
+          long afterMs = youngerThan == null ? Long.MIN_VALUE : nowMs - youngerThan.toMillis();
+          int deleted = 0;
+          do {
+            long untilMs = Math.min(lastMs, endOfBatchMs(connection, afterMs));
+            deleted += deletion.run(connection, afterMs, untilMs);
+            afterMs = untilMs;
+          } while (afterMs < lastMs && !Thread.currentThread().isInterrupted());
+          return deleted;
+        });
   }
 
-  /** Returns the database's time, or 0 if the table has no rows. */
-  private long databaseMs(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setMaxRows(1);
-      try (ResultSet row = statement.executeQuery("select current_timestamp from " + table)) {
-        return row.next() ? row.getTimestamp(1).getTime() : 0;
+  /**
+   * Returns the time of the next batch's last row, or the largest time if no full batch remains.
+   */
+  private long endOfBatchMs(Connection connection, long afterMs) throws SQLException {
+    String sql =
+        "select count(*), max(processed_at_ms) from (select processed_at_ms from "
+            + table
+            + " where processed_at_ms > ? order by processed_at_ms"
+            + InboxDialect.of(connection).limit(BATCH_SIZE)
+            + ") next_rows";
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      select.setLong(1, afterMs);
+      try (ResultSet row = select.executeQuery()) {
+        row.next();
+        return row.getInt(1) < BATCH_SIZE ? Long.MAX_VALUE : row.getLong(2);
       }
     }
   }
 
-  private int deleteBatch(Connection connection, String key, long beforeMs) throws SQLException {
-    InboxDialect dialect = InboxDialect.of(connection);
-    String old = "from " + table + " where processed_at_ms < ?";
-    String sql =
-        switch (dialect) {
-          case MARIADB -> "delete " + old + " limit " + BATCH_SIZE;
-          // Select the rows by primary key, because CockroachDB and YugabyteDB have no ctid. The
-          // repeated time condition keeps a row that a concurrent transaction has just updated.
-          case POSTGRESQL ->
-              "delete %1$s and (%2$s) in (select %2$s %1$s limit %3$s)"
-                  .formatted(old, key, BATCH_SIZE);
-          case ORACLE -> "delete " + old + " and rownum <= " + BATCH_SIZE;
-          case SQL_SERVER -> "delete top (" + BATCH_SIZE + ") " + old;
-          case H2, OTHER -> "delete " + old;
-        };
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setLong(1, beforeMs);
-      if (dialect == InboxDialect.POSTGRESQL) {
-        statement.setLong(2, beforeMs);
-      }
-      return statement.executeUpdate();
+  /** Returns the database's time. The query names the table, because Oracle requires one. */
+  private long databaseMs(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "select current_timestamp, count(*) from " + table + " where 1 = 0")) {
+      row.next();
+      return row.getTimestamp(1).getTime();
     }
   }
 }

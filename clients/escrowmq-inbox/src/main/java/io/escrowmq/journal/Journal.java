@@ -181,7 +181,9 @@ public final class Journal {
           String known =
               text(
                   connection,
-                  "select min(tx_id) from " + table + " where tx_id like ?",
+                  "select min(tx_id) from "
+                      + table
+                      + " where tx_id > 'journal' and tx_id < 'journam' and tx_id like ?",
                   NAMES + "%");
           if (known != null) {
             return known.substring(NAMES.length());

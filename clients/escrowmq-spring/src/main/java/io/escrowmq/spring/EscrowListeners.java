@@ -263,8 +263,14 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return problems();
   }
 
-  private Optional<String> databaseProblem() {
+  /** Whether a listener records its messages in the inbox. */
+  public boolean usesInbox() {
     return scanner.listeners().stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
+        && database.getIfAvailable() != null;
+  }
+
+  private Optional<String> databaseProblem() {
+    return usesInbox()
         ? Optional.ofNullable(database.getIfAvailable())
             .flatMap(once -> once.transactions().trouble())
         : Optional.empty();

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ public final class InboxCleaner implements SmartLifecycle {
   private static final long STOP_TIMEOUT_SECONDS = 5;
   private static final Duration MIN_MARGIN = Duration.ofHours(1);
 
+  /** Consecutive deletions overlap by this time, which covers small steps of the clocks. */
+  private static final Duration OVERLAP = Duration.ofMinutes(5);
+
   private final BusinessDatabase database;
   private final Inbox inbox;
   private final ServerAddress address;
@@ -44,6 +48,9 @@ public final class InboxCleaner implements SmartLifecycle {
 
   /** The previous answer of the brokers for each group. */
   private final Map<String, Horizon> previous = new ConcurrentHashMap<>();
+
+  /** The horizon of the last complete deletion, by group and tenant. */
+  private final Map<List<String>, Horizon> cleaned = new ConcurrentHashMap<>();
 
   private @Nullable ScheduledExecutorService scheduler;
 
@@ -122,8 +129,16 @@ public final class InboxCleaner implements SmartLifecycle {
 
   private void delete(String group, String tenantName, BusinessDatabase tenant, Horizon horizon) {
     try {
+      DataSource source = tenant.access().source();
+      Duration age = horizon.currentAge().plus(margin);
+      Horizon done = cleaned.get(List.of(group, tenantName));
       deletedRows.addAndGet(
-          inbox.clean(tenant.access().source(), group, horizon.currentAge().plus(margin)));
+          done == null
+              ? inbox.clean(source, group, age)
+              : inbox.clean(source, group, age, done.currentAge().plus(margin).plus(OVERLAP)));
+      if (!Thread.currentThread().isInterrupted()) {
+        cleaned.put(List.of(group, tenantName), horizon);
+      }
     } catch (SQLException | RuntimeException e) { // one tenant must not stop the others
       onFailure("group " + group + (tenantName.isEmpty() ? "" : " and tenant " + tenantName), e);
     }

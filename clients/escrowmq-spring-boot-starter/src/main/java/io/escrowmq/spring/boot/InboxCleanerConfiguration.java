@@ -8,17 +8,24 @@ import io.escrowmq.spring.SetupException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
-/** Cleans the inbox if the application opts in. */
+/** Cleans the inbox if the application opts in, and warns if the application has not decided. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(EscrowInboxProperties.class)
 class InboxCleanerConfiguration {
+
+  private static final Logger log = LoggerFactory.getLogger(InboxCleanerConfiguration.class);
 
   /**
    * Reads the setting here, because ahead-of-time processing would fix a condition at build time.
@@ -40,6 +47,19 @@ class InboxCleanerConfiguration {
           "Configure a DataSource, or remove the setting.");
     }
     return new InboxCleaner(database, address.getObject(), listeners::states, properties.margin());
+  }
+
+  @Bean
+  SmartInitializingSingleton escrowInboxGrowthWarning(
+      Environment environment, ObjectProvider<InboxCleaner> cleaners, EscrowListeners listeners) {
+    return () -> {
+      if (!Binder.get(environment).bind("escrowmq.client.inbox.clean", Boolean.class).isBound()
+          && cleaners.stream().findAny().isEmpty()
+          && listeners.usesInbox()) {
+        log.warn(
+            "The table escrow_inbox is not cleaned, and grows by about 300 bytes for each message and listener. Set escrowmq.client.inbox.clean=true, or set it to false if you delete the rows yourself (docs/spring-tables.md)");
+      }
+    };
   }
 
   @Configuration(proxyBeanMethods = false)

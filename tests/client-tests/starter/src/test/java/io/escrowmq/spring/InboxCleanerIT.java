@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** In these tests, the key of an inbox row is its age in days. */
-@ExtendWith(TestServer.class)
+@ExtendWith({TestServer.class, OutputCaptureExtension.class})
 final class InboxCleanerIT {
 
   private static final String GROUP = "cleaned";
@@ -62,7 +64,8 @@ final class InboxCleanerIT {
   }
 
   @Test
-  void onlyAnApplicationThatOptsInDeletesRows(TestServer.Running running) throws Exception {
+  void onlyAnApplicationThatOptsInDeletesRows(TestServer.Running running, CapturedOutput output)
+      throws Exception {
     DataSource source = inboxWith(0, 2);
     ApplicationContextRunner application =
         new ApplicationContextRunner()
@@ -92,6 +95,12 @@ final class InboxCleanerIT {
                       .oldestAge(context.getBean(EscrowListeners.class).states().get(0)))
               .isPositive();
         });
+    application
+        .withPropertyValues("escrowmq.client.inbox.clean=false")
+        .run(context -> assertThat(context).hasNotFailed());
+    assertThat(output)
+        .as("only without the setting")
+        .containsOnlyOnce("escrow_inbox is not cleaned");
   }
 
   @Test
