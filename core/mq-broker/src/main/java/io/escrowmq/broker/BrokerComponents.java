@@ -269,7 +269,12 @@ final class BrokerComponents {
     CheckRulesAdmin rules =
         new CheckRulesAdmin(core.coordinator().rules(), core.admissionControl(), core.audit());
     return new BrokerTransactionAdmin(
-        core.coordinator(), decisions, rules, core.admissionControl(), core.authority());
+        core.coordinator(),
+        decisions,
+        rules,
+        core.admissionControl(),
+        core.authority(),
+        core.runtime().time());
   }
 
   void start() {

@@ -91,6 +91,10 @@ public final class ReadComponents {
   }
 
   private BrokerOffsetService createOffsetService() {
+    DeliveryHorizon horizon =
+        new DeliveryHorizon(
+            core.storage(), core.topicManager(), core.offsets(), core.runtime().time());
+    core.writes().setHoldListener(horizon::onHeld);
     return new BrokerOffsetService(
         core.storage(),
         core.topicManager(),
@@ -98,7 +102,6 @@ public final class ReadComponents {
         checks,
         core.rewinds().guard(),
         startOffsets,
-        new DeliveryHorizon(
-            core.storage(), core.topicManager(), core.offsets(), core.runtime().time()));
+        horizon);
   }
 }

@@ -108,6 +108,19 @@ final class DeliveryHorizonTest {
   }
 
   @Test
+  void waitingRetriesCountAfterARestartUnlessTheyBelongToAnotherTopic() {
+    fail("other", ORDERS, 3, 18);
+    fail("third", new QueueId("news", 0), 30, 18);
+    assertThat(age()).hasDays(3);
+
+    fixture.restart();
+    assertThat(age()).hasDays(3);
+
+    fail("other", ORDERS, 5, 18);
+    assertThat(age()).hasDays(5);
+  }
+
+  @Test
   void deadLettersCountInAnyOrderUnlessTheyBelongToAnotherTopic() {
     fail("other", new QueueId("news", 0), 30, DEAD);
     fail("g", ORDERS, 2, DEAD);

@@ -23,7 +23,7 @@ final class UndecidedTransactionMetrics {
         gauges.max(
             "escrowmq_transactions_undecided_oldest_ms",
             labels,
-            Math.max(0, nowMs - group.oldestMs()));
+            Math.max(0, group.atMs() - group.oldestMs()));
         if (group.overdue() > 0) {
           gauges.add(
               "escrowmq_transactions_without_producer",

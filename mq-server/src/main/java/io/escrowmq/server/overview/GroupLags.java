@@ -104,6 +104,19 @@ public final class GroupLags {
         .toList();
   }
 
+  /** Reads the groups that are not known yet in one call. */
+  public void load(List<String> groups) {
+    List<String> unknown = groups.stream().filter(it -> !statuses.containsKey(it)).toList();
+    if (!unknown.isEmpty()) {
+      broker
+          .operations()
+          .groups()
+          .admin()
+          .statusesOf(unknown)
+          .forEach(it -> statuses.put(it.group(), it));
+    }
+  }
+
   public GroupStatus status(String group) {
     return statuses.computeIfAbsent(group, reader);
   }

@@ -23,7 +23,7 @@ public final class TopicConsumerGroups {
     Map<String, Set<String>> found = new HashMap<>();
     groups
         .progress()
-        .all()
+        .ofTopics(topics)
         .forEach((group, offsets) -> {
           for (QueueId queue : offsets.keySet()) {
             add(found, topics, queue.topic(), group);

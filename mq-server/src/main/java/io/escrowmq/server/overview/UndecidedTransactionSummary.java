@@ -5,8 +5,6 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -16,14 +14,10 @@ import java.util.TreeMap;
  * @param overdue the number of transactions whose check-back is overdue because no producer is
  *     connected
  * @param oldestMs when the oldest half message arrived, in milliseconds since the epoch
+ * @param atMs when the transactions were read
  */
 public record UndecidedTransactionSummary(
-    String name, State state, long count, long overdue, long oldestMs) {
-
-  /** The maximum number of transactions that are scanned per state. */
-  private static final int MAX_SCANNED = 10_000;
-
-  private static final int PAGE_SIZE = 1_000;
+    String name, State state, long count, long overdue, long oldestMs, long atMs) {
 
   /**
    * The delay after which a due check-back counts as overdue. A connected producer would have
@@ -38,22 +32,14 @@ public record UndecidedTransactionSummary(
   public static Collection<UndecidedTransactionSummary> of(
       TransactionDesk desk, State state, long nowMs) {
     TreeMap<String, UndecidedTransactionSummary> groups = new TreeMap<>();
-    Optional<String> cursor = Optional.empty();
-    int seen = 0;
-    do {
-      TransactionDesk.Page page = desk.list(query(state, cursor));
-      for (TransactionEntry entry : page.entries()) {
-        groups.merge(entry.producerGroup(), of(entry, nowMs), UndecidedTransactionSummary::merge);
-      }
-      seen += page.entries().size();
-      cursor = page.cursor();
-    } while (cursor.isPresent() && seen < MAX_SCANNED);
+    TransactionDesk.Sample sample = desk.sample(state);
+    for (TransactionEntry entry : sample.entries()) {
+      groups.merge(
+          entry.producerGroup(),
+          of(entry, nowMs - sample.ageMs()),
+          UndecidedTransactionSummary::merge);
+    }
     return List.copyOf(groups.values());
-  }
-
-  private static TransactionDesk.Query query(State state, Optional<String> cursor) {
-    Optional<String> any = Optional.empty();
-    return new TransactionDesk.Query(Set.of(state), any, any, any, 0, PAGE_SIZE, cursor);
   }
 
   private static UndecidedTransactionSummary of(TransactionEntry entry, long nowMs) {
@@ -63,7 +49,7 @@ public record UndecidedTransactionSummary(
             .filter(it -> it.nextCheckAtMs() > 0 && nowMs - it.nextCheckAtMs() > OVERDUE_MS)
             .isPresent();
     return new UndecidedTransactionSummary(
-        entry.producerGroup(), entry.state(), 1, overdue ? 1 : 0, entry.heldAtMs());
+        entry.producerGroup(), entry.state(), 1, overdue ? 1 : 0, entry.heldAtMs(), nowMs);
   }
 
   private UndecidedTransactionSummary merge(UndecidedTransactionSummary other) {
@@ -72,6 +58,7 @@ public record UndecidedTransactionSummary(
         state,
         count + other.count,
         overdue + other.overdue,
-        Math.min(oldestMs, other.oldestMs));
+        Math.min(oldestMs, other.oldestMs),
+        atMs);
   }
 }

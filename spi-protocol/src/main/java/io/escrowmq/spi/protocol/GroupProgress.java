@@ -23,11 +23,16 @@ public interface GroupProgress {
    * the topic are omitted.
    */
   default Map<String, Map<QueueId, Long>> ofTopic(String topic) {
+    return ofTopics(Set.of(topic));
+  }
+
+  /** Like {@link #ofTopic} for several topics. A broker reads only the offsets in these topics. */
+  default Map<String, Map<QueueId, Long>> ofTopics(Set<String> topics) {
     Map<String, Map<QueueId, Long>> found = new TreeMap<>();
     all()
         .forEach((group, offsets) -> {
           Map<QueueId, Long> there = new HashMap<>(offsets);
-          there.keySet().removeIf(queue -> !queue.topic().equals(topic));
+          there.keySet().removeIf(queue -> !topics.contains(queue.topic()));
           if (!there.isEmpty()) {
             found.put(group, there);
           }

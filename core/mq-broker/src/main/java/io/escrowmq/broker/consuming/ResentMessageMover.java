@@ -69,7 +69,7 @@ public final class ResentMessageMover {
           .forEach(
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
-      batch.add(OffsetTable.putOf(group, source, next));
+      batch.add(offsets.preparePut(group, source, next));
       StoreWrites.thenFinish(
           () -> StoreWrites.atomic(storage, batch.build()),
           () -> offsets.commit(group, source, next));

@@ -38,6 +38,7 @@ public final class DeadLetterAdmin implements DeadLetterDesk {
   private final MessageWriter messageWriter;
   private final StoredAuditLog audit;
   private final DeadLetterCopier copier;
+  private final HandledDeadLetters handled;
 
   /** Held during a change, so that the second of two equal requests finds nothing to do. */
   private final Object changeLock = new Object();
@@ -65,6 +66,7 @@ public final class DeadLetterAdmin implements DeadLetterDesk {
     this.messageWriter = messageWriter;
     this.audit = audit;
     this.copier = copier;
+    this.handled = new HandledDeadLetters(storage);
   }
 
   @Override
@@ -80,13 +82,13 @@ public final class DeadLetterAdmin implements DeadLetterDesk {
   @Override
   public Open open(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     return BrokerExceptions.translate(() ->
-        new UnresolvedDeadLetters(storage, offsetTable).in(deadLetterQueue, fromOffset, endOffset));
+        new UnresolvedDeadLetters(storage, offsetTable, handled)
+            .in(deadLetterQueue, fromOffset, endOffset));
   }
 
   @Override
   public List<Long> removed(QueueId deadLetterQueue) {
-    return BrokerExceptions.translate(
-        () -> RemovedDeadLetters.stillStored(storage, deadLetterQueue).boxed().toList());
+    return BrokerExceptions.translate(() -> handled.removed(deadLetterQueue));
   }
 
   @Override
@@ -120,7 +122,10 @@ public final class DeadLetterAdmin implements DeadLetterDesk {
         new DeadLetterChangeWriter(
             change, storage, time, topics, counters, messageWriter, audit, copier, retryQueues);
     synchronized (changeLock) {
-      return BrokerExceptions.translate(writer::run);
+      return BrokerExceptions.translate(() ->
+          change.preview()
+              ? writer.run()
+              : handled.track(order.consumerGroup(), order.letters(), writer::run));
     }
   }
 
@@ -132,8 +137,14 @@ public final class DeadLetterAdmin implements DeadLetterDesk {
     Resend resend = new Resend(time.nowMs(), Target.GROUP, operator, "consumed directly");
     Mutation row = ResendRows.put(ResendRows.key(queue, deadLetter.offset()), resend);
     BrokerExceptions.run(() ->
-        audit.writeWithRecord(
-            row, "dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1)));
+        handled.track(
+            consumerGroup,
+            List.of(deadLetter),
+            () -> {
+              audit.writeWithRecord(
+                  row, "dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1));
+              return row;
+            }));
   }
 
   private void requireGroup(String consumerGroup) {

@@ -24,7 +24,7 @@ final class RemovedDeadLetters {
   }
 
   /** Returns the offsets of the removed dead letters that are still stored, in ascending order. */
-  static LongStream stillStored(Storage storage, QueueId queue) {
+  private static LongStream stillStored(Storage storage, QueueId queue) {
     return ResendRows.offsets(storage.tables(), TABLE, queue, storage.log().bounds(queue));
   }
 

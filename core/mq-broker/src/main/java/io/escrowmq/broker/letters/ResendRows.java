@@ -142,7 +142,12 @@ final class ResendRows {
       Tables tables, String table, QueueId deadLetterQueue, long from, long end) {
     Optional<Bytes> after =
         from == 0 ? Optional.empty() : Optional.of(key(deadLetterQueue, from - 1));
-    return TableScan.rows(tables, table, prefix(deadLetterQueue), after, PAGE_SIZE)
+    return TableScan.rows(
+            tables,
+            table,
+            prefix(deadLetterQueue),
+            after,
+            Math.clamp(end - from, 0, PAGE_SIZE - 1) + 1)
         .takeWhile(row -> offsetOf(row.key()) < end);
   }
 

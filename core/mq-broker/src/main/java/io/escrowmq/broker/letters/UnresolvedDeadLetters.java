@@ -10,7 +10,6 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,33 +26,23 @@ final class UnresolvedDeadLetters {
 
   private final Storage storage;
   private final OffsetTable offsets;
+  private final HandledDeadLetters handled;
 
-  UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
+  UnresolvedDeadLetters(Storage storage, OffsetTable offsets, HandledDeadLetters handled) {
+    this.handled = handled;
     this.storage = storage;
     this.offsets = offsets;
   }
 
   Open in(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     QueueBounds range = new QueueBounds(fromOffset, Math.max(fromOffset, endOffset));
-    List<Long> first = new ArrayList<>();
-    long count = 0;
-    long at = fromOffset;
-    for (long handled : ResendRows.handled(storage.tables(), deadLetterQueue, range).toArray()) {
-      addAll(first, at, handled);
-      count += handled - at;
-      at = handled + 1;
-    }
-    addAll(first, at, endOffset);
-    count += Math.max(0, endOffset - at);
-    List<Long> resolved = first.stream().filter(it -> isResolved(deadLetterQueue, it)).toList();
-    long firstOpen = first.stream().filter(it -> !resolved.contains(it)).findFirst().orElse(at);
+    List<Long> first = handled.firstUnhandled(deadLetterQueue, range, MAX_INSPECTED + 1);
+    long count = range.size() - handled.count(deadLetterQueue, range);
+    List<Long> resolved =
+        first.stream().limit(MAX_INSPECTED).filter(it -> isResolved(deadLetterQueue, it)).toList();
+    long firstOpen =
+        first.stream().filter(it -> !resolved.contains(it)).findFirst().orElse(range.max());
     return new Open(count - resolved.size(), firstOpen);
-  }
-
-  private static void addAll(List<Long> first, long from, long end) {
-    for (long offset = from; offset < end && first.size() < MAX_INSPECTED; offset++) {
-      first.add(offset);
-    }
   }
 
   /**

@@ -6,9 +6,6 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.letters.AttemptHistory;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
-import io.escrowmq.spi.storage.Escrow;
-import io.escrowmq.spi.storage.HoldEntry;
-import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -25,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +43,7 @@ public final class DeliveryHorizon {
   private final TopicManager topicManager;
   private final OffsetTable offsets;
   private final TimeSource time;
+  private final HeldRetrySummary heldRetries;
   private final Map<QueueId, FailedMessageSummary> summaries = new HashMap<>();
 
   public DeliveryHorizon(
@@ -53,6 +52,13 @@ public final class DeliveryHorizon {
     this.topicManager = topicManager;
     this.offsets = offsets;
     this.time = time;
+    this.heldRetries =
+        new HeldRetrySummary(storage, time, topic -> topicManager.find(topic) != null);
+  }
+
+  /** Receives every message that the broker holds, with the stage of its write. Does not block. */
+  public void onHeld(Message message, CompletionStage<?> write) {
+    heldRetries.onHeld(message, write);
   }
 
   /** See {@link io.escrowmq.spi.protocol.OffsetServices#oldestDeliverableAge}. */
@@ -62,34 +68,22 @@ public final class DeliveryHorizon {
     topics.add(TopicNames.retryOf(group));
     topics.add(TopicNames.deadLetterOf(group));
     topics.removeIf(topic -> topicManager.find(topic) == null);
-    // A due retry moves from the escrow into its queue, so the escrow is read first.
-    long oldestMs = oldestHeldRetryMs(topics);
-    Set<QueueId> queues = storedQueues(topics);
-    oldestMs = Math.min(oldestMs, oldestFailedMs(topics, queues));
-    for (String topic : topics) {
-      oldestMs = Math.min(oldestMs, oldestInTopicMs(topic, queues));
-    }
+    long oldestMs = oldestMs(topics);
     return Duration.ofMillis(Math.max(0, time.nowMs() - oldestMs));
   }
 
-  private long oldestHeldRetryMs(Set<String> topics) {
-    Escrow escrow = storage.escrow();
-    long oldestMs = Long.MAX_VALUE;
-    boolean more = escrow.counts().keySet().stream().anyMatch(it -> TopicNames.isRetry(it.topic()));
-    Optional<HoldEntry> after = Optional.empty();
-    while (more) {
-      List<HoldEntry> page = escrow.due(HoldKind.DELAY, after, Long.MAX_VALUE, PAGE_SIZE);
-      oldestMs =
-          page.stream()
-              .filter(entry -> TopicNames.isRetry(entry.queue().topic()))
-              .flatMap(entry -> escrow.get(entry.id()).stream())
-              .filter(held -> topicsOf(held.message()).anyMatch(topics::contains))
-              .mapToLong(held -> originMs(held.message(), held.entry().heldAtMs()))
-              .reduce(oldestMs, Math::min);
-      more = page.size() == PAGE_SIZE;
-      after = more ? Optional.of(page.getLast()) : after;
+  private long oldestMs(Set<String> topics) {
+    // A due retry moves from the escrow into its queue, so the escrow is read first.
+    long heldMs = heldRetries.oldestOriginMs(topics);
+    Set<QueueId> queues = storedQueues(topics);
+    long storedMs = oldestFailedMs(topics, queues);
+    for (String topic : topics) {
+      storedMs = Math.min(storedMs, oldestInTopicMs(topic, queues));
     }
-    return oldestMs;
+    // Most retries are younger than their topic's first message, and need no exact bound.
+    return heldMs < storedMs && heldRetries.rescanIfDue()
+        ? oldestMs(topics)
+        : Math.min(heldMs, storedMs);
   }
 
   private long oldestFailedMs(Set<String> topics, Set<QueueId> queues) {
@@ -163,7 +157,7 @@ public final class DeliveryHorizon {
     return originMs(message, message.storeTimeMs());
   }
 
-  private static long originMs(Message message, long storedMs) {
+  static long originMs(Message message, long storedMs) {
     long earliestMs =
         AttemptHistory.of(message.propertiesText()).stream()
             .mapToLong(AttemptHistory.Attempt::atMs)

@@ -23,11 +23,12 @@ final class FailedMessageSummary {
   private static final ReadLimits PAGE = new ReadLimits(1_024, 1 << 20);
 
   /** Stands for origins that do not exist at present, and counts for every topic. */
-  private static final String ANY_TOPIC = "";
+  static final String ANY_TOPIC = "";
 
   private final MessageLog log;
   private final QueueId queue;
   private final Deque<Day> days = new ArrayDeque<>();
+  private QueueBounds verifiedBounds = QueueBounds.EMPTY;
 
   /** The messages that were stored on one day. */
   private static final class Day {
@@ -50,9 +51,10 @@ final class FailedMessageSummary {
   long oldestOriginMs(Set<String> topics, Predicate<String> exists) {
     QueueBounds bounds = log.bounds(queue);
     days.removeIf(day -> day.lastOffset < bounds.min());
-    if (!days.isEmpty() && !isStored(days.getLast())) {
+    if (!days.isEmpty() && !bounds.equals(verifiedBounds) && !isStored(days.getLast())) {
       days.clear(); // the topic was deleted and created again
     }
+    verifiedBounds = bounds;
     long next = days.isEmpty() ? bounds.min() : days.getLast().lastOffset + 1;
     while (next < bounds.max()) {
       try (MessageBatch batch = log.read(queue, next, PAGE)) {

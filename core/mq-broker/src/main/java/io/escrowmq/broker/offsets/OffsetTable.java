@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -39,9 +40,9 @@ public final class OffsetTable implements AutoCloseable {
 
   public static final String TABLE = "offsets";
   private static final long RETRY_MS = 1_000;
-  private static final int PAGE_SIZE = 1_000;
+  static final int PAGE_SIZE = 1_000;
 
-  private record Key(String group, QueueId queue) {
+  record Key(String group, QueueId queue) {
     Bytes bytes() {
       return Bytes.utf8(group + "@" + queue.topic() + "@" + queue.queue());
     }
@@ -64,6 +65,7 @@ public final class OffsetTable implements AutoCloseable {
   private final BrokerCounters counters;
   private final long flushAfterMs;
   private final StoredAuditLog audit;
+  private final OffsetKeyIndex index;
 
   private final Object lock = new Object();
   private Map<Key, Long> accepted = new HashMap<>();
@@ -84,6 +86,7 @@ public final class OffsetTable implements AutoCloseable {
       StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
+    this.index = new OffsetKeyIndex(storage);
     this.runtime = runtime;
     this.counters = counters;
     this.flushAfterMs = flushAfterMs;
@@ -149,6 +152,7 @@ public final class OffsetTable implements AutoCloseable {
       Map<String, Long> before = new TreeMap<>();
       Map<String, Long> after = new TreeMap<>();
       offsets.forEach((queue, offset) -> {
+        index.add(new Key(group, queue));
         byte[] value = new ByteWriter().int64(offset).int8(1).toArray();
         changes.add(new Mutation.Put(TABLE, new Key(group, queue).bytes(), Bytes.wrap(value)));
         find(group, queue).ifPresent(old -> before.put(nameOf(queue), old));
@@ -323,14 +327,31 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   private Map<String, Map<QueueId, Long>> read(Bytes prefix, Map<Key, Long> unwritten) {
+    return byGroup(
+        TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), PAGE_SIZE), unwritten);
+  }
+
+  private static Map<String, Map<QueueId, Long>> byGroup(
+      Stream<TableRow> rows, Map<Key, Long> unwritten) {
     Map<String, Map<QueueId, Long>> offsets = new HashMap<>();
     BiConsumer<Key, Long> add =
         (key, offset) ->
             offsets.computeIfAbsent(key.group(), _ -> new HashMap<>()).put(key.queue(), offset);
-    TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), PAGE_SIZE)
-        .forEach(row -> add.accept(Key.of(row), decode(row)));
+    rows.forEach(row -> add.accept(Key.of(row), decode(row)));
     unwritten.forEach(add);
     return new TreeMap<>(offsets);
+  }
+
+  /** Returns the offsets in the topics by group, and reads no other offsets. */
+  public Map<String, Map<QueueId, Long>> inTopics(Set<String> topics) {
+    Map<Key, Long> unwritten = unwritten();
+    unwritten.keySet().removeIf(key -> !topics.contains(key.queue().topic()));
+    return byGroup(index.rowsIn(topics).stream(), unwritten);
+  }
+
+  /** Like {@link #inTopics}, without the offsets that are not written yet. */
+  public Map<String, Map<QueueId, Long>> storedInTopics(Set<String> topics) {
+    return byGroup(index.rowsIn(topics).stream(), Map.of());
   }
 
   /** Deletes all offsets of the group for an operator. Blocks. */
@@ -351,11 +372,13 @@ public final class OffsetTable implements AutoCloseable {
             .removeIf(key -> key.group().equals(group) && topics.test(key.queue().topic()));
       }
       List<Mutation> deletions = new ArrayList<>();
+      List<Key> keys = new ArrayList<>();
       Map<String, Long> before = new TreeMap<>();
       for (TableRow row : TableScan.all(storage.tables(), TABLE, Bytes.utf8(group + "@"))) {
         QueueId queue = Key.of(row).queue();
         if (topics.test(queue.topic())) {
           deletions.add(new Mutation.Delete(TABLE, row.key()));
+          keys.add(Key.of(row));
           before.put(nameOf(queue), decode(row));
         }
       }
@@ -363,6 +386,7 @@ public final class OffsetTable implements AutoCloseable {
         deletions.addFirst(audit.record("offsets.delete", group, before, Map.of()));
       }
       StoreWrites.inChunks(storage, deletions);
+      keys.forEach(index::remove);
     }
   }
 
@@ -436,15 +460,19 @@ public final class OffsetTable implements AutoCloseable {
 
   private void write(Map<Key, Long> offsets) {
     List<Mutation> rows = new ArrayList<>(offsets.size());
-    offsets.forEach((key, offset) -> rows.add(putOf(key, offset)));
+    offsets.forEach((key, offset) -> rows.add(preparePut(key.group(), key.queue(), offset)));
     StoreWrites.inChunks(storage, rows);
   }
 
-  public static Mutation.Put putOf(String group, QueueId queue, long offset) {
-    return putOf(new Key(group, queue), offset);
+  /** Returns the row of an offset that the caller writes in a batch of its own. */
+  public Mutation.Put preparePut(String group, QueueId queue, long offset) {
+    index.add(new Key(group, queue));
+    return putOf(group, queue, offset);
   }
 
-  private static Mutation.Put putOf(Key key, long offset) {
+  /** Like {@link #preparePut}, for a store without a running broker. */
+  public static Mutation.Put putOf(String group, QueueId queue, long offset) {
+    Key key = new Key(group, queue);
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
     return new Mutation.Put(TABLE, key.bytes(), Bytes.wrap(value));
   }

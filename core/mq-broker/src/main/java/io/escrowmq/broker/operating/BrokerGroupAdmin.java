@@ -18,6 +18,8 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,19 +60,28 @@ final class BrokerGroupAdmin implements GroupAdmin {
 
   @Override
   public GroupStatus status(String group) {
-    return BrokerExceptions.translate(() ->
-        read(Map.of(group, progress.of(group)), calculator(Optional.of(group)), _ -> true)
-            .getFirst());
+    return statusesOf(List.of(group)).getFirst();
+  }
+
+  @Override
+  public List<GroupStatus> statusesOf(List<String> groups) {
+    Map<String, Map<QueueId, Long>> offsets = new LinkedHashMap<>();
+    groups.forEach(group -> offsets.put(group, progress.of(group)));
+    return BrokerExceptions.translate(
+        () -> read(offsets, calculator(Optional.of(groups)), _ -> true));
   }
 
   @Override
   public List<GroupStatus> statuses() {
-    return readAll(_ -> true);
+    return readAll(progress.all(), Optional.empty(), _ -> true);
   }
 
   @Override
   public List<GroupStatus> statusesIn(String topic) {
-    return readAll(topic::equals).stream().filter(it -> !it.queues().isEmpty()).toList();
+    Map<String, Map<QueueId, Long>> offsets = progress.ofTopic(topic);
+    return readAll(offsets, Optional.of(offsets.keySet()), topic::equals).stream()
+        .filter(it -> !it.queues().isEmpty())
+        .toList();
   }
 
   @Override
@@ -78,7 +89,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     requireChangeable.accept(group);
     return BrokerExceptions.translate(() -> {
       Map<QueueId, Long> current = progress.of(group);
-      LagCalculator calculator = calculator(Optional.of(group));
+      LagCalculator calculator = calculator(Optional.of(List.of(group)));
       offsets.forEach((queue, to) -> requireInQueue(queue, calculator.bounds(queue), to));
       return new TreeMap<>(offsets)
           .entrySet().stream()
@@ -134,10 +145,13 @@ final class BrokerGroupAdmin implements GroupAdmin {
     }
   }
 
-  private List<GroupStatus> readAll(Predicate<String> topics) {
-    Map<String, Map<QueueId, Long>> offsets = new TreeMap<>(progress.all());
+  private List<GroupStatus> readAll(
+      Map<String, Map<QueueId, Long>> committed,
+      Optional<Collection<String>> popGroups,
+      Predicate<String> topics) {
+    Map<String, Map<QueueId, Long>> offsets = new TreeMap<>(committed);
     registry.table().list().forEach(group -> offsets.putIfAbsent(group.name(), Map.of()));
-    return BrokerExceptions.translate(() -> read(offsets, calculator(Optional.empty()), topics));
+    return BrokerExceptions.translate(() -> read(offsets, calculator(popGroups), topics));
   }
 
   private List<GroupStatus> read(
@@ -155,7 +169,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     return statuses;
   }
 
-  private LagCalculator calculator(Optional<String> group) {
+  private LagCalculator calculator(Optional<Collection<String>> popGroups) {
     return new LagCalculator(
         storage,
         time,
@@ -163,6 +177,6 @@ final class BrokerGroupAdmin implements GroupAdmin {
         deliveries,
         registry.consumers(),
         pulls.locks(),
-        new PopSnapshot(storage.tables(), time, group));
+        new PopSnapshot(storage.tables(), time, popGroups));
   }
 }

@@ -34,6 +34,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +205,13 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       BrokerExceptions.translate(offsets::stored)
           .forEach((group, its) -> all.put(group, inTopics(its)));
       return all;
+    }
+
+    @Override
+    public Map<String, Map<QueueId, Long>> ofTopics(Set<String> topicNames) {
+      Set<String> shown = new HashSet<>(topicNames);
+      shown.removeIf(TopicNames::isRepartitionTopic);
+      return BrokerExceptions.translate(() -> offsets.storedInTopics(shown));
     }
 
     /**

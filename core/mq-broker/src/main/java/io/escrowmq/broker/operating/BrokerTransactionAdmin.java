@@ -10,8 +10,10 @@ import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.protocol.transactions.PullChecks;
 import io.escrowmq.spi.protocol.transactions.TransactionContents;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.OperatorDecisions;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.DecisionMaker;
@@ -33,13 +35,16 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
   private final CheckRulesDesk rules;
   private final BrokerAdmissionControl admissionControl;
   private final Authority authority;
+  private final TransactionSampleCache samples;
 
   public BrokerTransactionAdmin(
       TransactionCoordinator coordinator,
       OperatorDecisions decisions,
       CheckRulesDesk rules,
       BrokerAdmissionControl admissionControl,
-      Authority authority) {
+      Authority authority,
+      TimeSource time) {
+    this.samples = new TransactionSampleCache(coordinator, time);
     this.coordinator = coordinator;
     this.decisions = decisions;
     this.rules = rules;
@@ -104,6 +109,11 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
   @Override
   public Page list(Query query) {
     return checked(() -> coordinator.register().list(query));
+  }
+
+  @Override
+  public Sample sample(TransactionEntry.State state) {
+    return checked(() -> samples.get(state, () -> TransactionDesk.super.sample(state)));
   }
 
   @Override

@@ -83,7 +83,7 @@ final class PopQueue {
     this.counters = counters;
     PopRows rows = new PopRows(group, queue);
     this.reader = reader;
-    PopStateWriter writer = new PopStateWriter(group, queue, rows, storage);
+    PopStateWriter writer = new PopStateWriter(group, queue, rows, storage, offsets);
     this.round =
         new Round(
             writer,

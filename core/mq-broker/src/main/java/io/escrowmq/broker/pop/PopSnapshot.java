@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,9 +32,14 @@ public final class PopSnapshot {
 
   private final Map<String, Backlog> backlogs = new HashMap<>();
 
-  /** Reads the state of one group, or of all groups. Blocks. */
-  public PopSnapshot(Tables tables, TimeSource time, Optional<String> group) {
-    Bytes prefix = group.map(it -> Bytes.utf8(it + "@")).orElse(Bytes.EMPTY);
+  /** Reads the state of some groups, or of all groups. Blocks. */
+  public PopSnapshot(Tables tables, TimeSource time, Optional<Collection<String>> groups) {
+    groups.ifPresentOrElse(
+        some -> some.forEach(group -> read(tables, time, Bytes.utf8(group + "@"))),
+        () -> read(tables, time, Bytes.EMPTY));
+  }
+
+  private void read(Tables tables, TimeSource time, Bytes prefix) {
     Map<String, NavigableMap<Long, Unacknowledged>> leased = new HashMap<>();
     for (TableRow row : TableScan.all(tables, PopRows.LEASES, prefix)) {
       String key = row.key().asUtf8();

@@ -34,13 +34,15 @@ final class PopStateWriter {
   private final QueueId queue;
   private final PopRows rows;
   private final Storage storage;
+  private final OffsetTable offsets;
   private final List<Mutation> deadLetters = new ArrayList<>();
   private long deadLetterBytes;
   private long writtenCursor;
   private long writtenOffset;
   private boolean writeNow;
 
-  PopStateWriter(String group, QueueId queue, PopRows rows, Storage storage) {
+  PopStateWriter(String group, QueueId queue, PopRows rows, Storage storage, OffsetTable offsets) {
+    this.offsets = offsets;
     this.group = group;
     this.queue = queue;
     this.rows = rows;
@@ -113,7 +115,7 @@ final class PopStateWriter {
       batch.add(rows.putCursor(state.cursor()));
     }
     if (offset != writtenOffset) {
-      batch.add(OffsetTable.putOf(group, queue, offset));
+      batch.add(offsets.preparePut(group, queue, offset));
     }
     return batch.build();
   }

@@ -3,7 +3,6 @@ package io.escrowmq.broker.retention;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
-import io.escrowmq.broker.topics.StoredQueues;
 import io.escrowmq.spi.protocol.RetentionReport.CompactionSample;
 import io.escrowmq.spi.protocol.RetentionReport.Preview;
 import io.escrowmq.spi.storage.Message;
@@ -48,10 +47,10 @@ final class RetentionPreviewer {
    *
    * @param earlier the topic's present policy
    */
-  RetentionPreviewer(MessageLog log, String topic, CleanupPolicy earlier) {
+  RetentionPreviewer(MessageLog log, List<QueueId> queues, CleanupPolicy earlier) {
     this.log = log;
     this.estimated = earlier.compaction().isPresent();
-    for (QueueId queue : StoredQueues.of(log, topic)) {
+    for (QueueId queue : queues) {
       QueueBounds ofQueue = log.bounds(queue);
       bounds.put(queue, ofQueue);
       newMinOffsets.put(queue, ofQueue.min());

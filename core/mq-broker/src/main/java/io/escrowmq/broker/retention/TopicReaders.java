@@ -1,7 +1,6 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.members.MembershipService;
-import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -29,11 +28,13 @@ final class TopicReaders {
 
   private TopicReaders() {}
 
-  /** Takes a snapshot for the given topics. Blocks. */
+  /** Takes a snapshot for the given topics, from offsets by group that cover these topics. */
   static TopicReaders of(
-      Set<String> topics, MembershipService.Registry registry, OffsetTable offsets) {
+      Set<String> topics,
+      MembershipService.Registry registry,
+      Map<String, Map<QueueId, Long>> all) {
     TopicReaders readers = new TopicReaders();
-    Map<String, Map<QueueId, Long>> all = offsets.all();
+
     for (GroupConfig group : registry.table().list()) {
       String name = group.name();
       all.getOrDefault(name, Map.of())

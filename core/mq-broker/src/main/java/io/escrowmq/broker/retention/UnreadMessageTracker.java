@@ -149,7 +149,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   private TopicReaders readersOf(Set<QueueId> queues) {
     Set<String> names = queues.stream().map(QueueId::topic).collect(Collectors.toSet());
-    return TopicReaders.of(names, registry, offsets);
+    return TopicReaders.of(names, registry, offsets.inTopics(names));
   }
 
   @Override
@@ -327,7 +327,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     return BrokerExceptions.translate(() -> {
       Map<String, TopicConfig> byName =
           topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
-      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets);
+      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets.all());
       boolean storeTooLarge = isNearlyTooLarge();
       List<Unread> found = new ArrayList<>();
       for (TopicConfig topic : byName.values()) {
@@ -448,7 +448,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     CleanupPolicy earlier = topics.cleanupPolicyOf(topic);
     CleanupPolicy policy = CleanupPolicy.of(changed);
     return BrokerExceptions.translate(() -> {
-      RetentionPreviewer previewer = new RetentionPreviewer(storage.log(), topic, earlier);
+      RetentionPreviewer previewer =
+          new RetentionPreviewer(storage.log(), topics.storedQueues().of(topic), earlier);
       policy
           .effectiveMaxAge(defaultPolicy(topic))
           .ifPresent(age -> previewer.deleteBefore(clock.storedBefore(age)));
@@ -459,7 +460,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       // The loss of a change already includes all messages of the queues that it removes.
       topics.readQueues(topic).stream().skip(changed.readQueues()).forEach(previewer::omit);
       return Optional.of(
-          previewer.result(TopicReaders.of(Set.of(topic), registry, offsets).of(topic)));
+          previewer.result(
+              TopicReaders.of(Set.of(topic), registry, offsets.inTopics(Set.of(topic))).of(topic)));
     });
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicCache {
 
+  private final Consumer<TopicConfig> beforePut;
   private final Map<String, TopicConfig> topics = new ConcurrentHashMap<>();
 
   /**
@@ -25,6 +27,10 @@ final class TopicCache {
   private volatile SortedTopics sortedTopics = new SortedTopics(-1, List.of());
 
   private record SortedTopics(long changes, List<TopicConfig> topics) {}
+
+  TopicCache(Consumer<TopicConfig> beforePut) {
+    this.beforePut = beforePut;
+  }
 
   @Nullable TopicConfig find(String name) {
     return topics.get(name);
@@ -49,6 +55,7 @@ final class TopicCache {
   }
 
   void put(TopicConfig topic) {
+    beforePut.accept(topic);
     topics.put(topic.name(), topic);
     changes.incrementAndGet();
   }

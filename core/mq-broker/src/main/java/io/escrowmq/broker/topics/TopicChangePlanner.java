@@ -32,6 +32,7 @@ final class TopicChangePlanner {
           + " copy such a topic into a new compacted topic instead.";
 
   private final Storage storage;
+  private final StoredQueues storedQueues;
   private final QueueSelector selector;
   private final GroupProgress progress;
   private final RetentionReport retention;
@@ -39,12 +40,14 @@ final class TopicChangePlanner {
 
   TopicChangePlanner(
       Storage storage,
+      StoredQueues storedQueues,
       QueueSelector selector,
       GroupProgress progress,
       RetentionReport retention,
       TopicChangeService.MessageCounter counter) {
     this.counter = counter;
     this.storage = storage;
+    this.storedQueues = storedQueues;
     this.selector = selector;
     this.progress = progress;
     this.retention = retention;
@@ -75,7 +78,7 @@ final class TopicChangePlanner {
   /** A removed queue counts too, because it may have the newest value of a key. */
   private boolean hasUsedSeveralQueues(TopicConfig topic) {
     return topic.readQueues() > 1
-        || StoredQueues.of(storage.log(), topic.name()).stream().anyMatch(it -> it.queue() > 0);
+        || storedQueues.of(topic.name()).stream().anyMatch(it -> it.queue() > 0);
   }
 
   private Effect removeQueues(TopicConfig before, TopicConfig after, RemovedQueues removed) {

@@ -70,7 +70,9 @@ public final class TopicChangeService implements TopicChanges {
    */
   public void setReports(
       GroupProgress progress, RetentionReport retention, MessageCounter counter) {
-    planner = new TopicChangePlanner(storage, topics.queueSelector(), progress, retention, counter);
+    planner =
+        new TopicChangePlanner(
+            storage, topics.storedQueues(), topics.queueSelector(), progress, retention, counter);
   }
 
   private TopicChangePlanner planner() {
@@ -198,7 +200,7 @@ public final class TopicChangeService implements TopicChanges {
           StoreWrites.inChunks(storage, changes);
           changes.clear();
         });
-    for (QueueId queue : StoredQueues.of(storage.log(), topic)) {
+    for (QueueId queue : topics.storedQueues().of(topic)) {
       changes.add(new Mutation.Trim(queue, storage.log().bounds(queue).max()));
     }
     changes.add(new Mutation.Delete(TopicCodec.TABLE, TopicCodec.key(topic)));

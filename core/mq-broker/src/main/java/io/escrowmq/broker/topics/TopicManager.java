@@ -72,8 +72,9 @@ public final class TopicManager implements TopicServices {
   private final VirtualTopicRoutes names;
   private final TopicChangeService changes;
   private final QueueSelector queueSelector;
+  private final StoredQueues storedQueues;
 
-  private final TopicCache topics = new TopicCache();
+  private final TopicCache topics;
   private final Map<String, PendingTopicCreation> creations = new ConcurrentHashMap<>();
 
   /**
@@ -104,6 +105,8 @@ public final class TopicManager implements TopicServices {
             new TopicValidator(this, storage, settings, reachesIntoArchive),
             audit);
     this.queueSelector = new QueueSelector(settings.names());
+    this.storedQueues = new StoredQueues(storage);
+    this.topics = new TopicCache(storedQueues::onConfigured);
     TableScan.all(storage.tables(), TopicCodec.TABLE)
         .forEach(row -> topics.put(TopicCodec.decode(row)));
     topics.put(AUDIT);
@@ -148,6 +151,10 @@ public final class TopicManager implements TopicServices {
   public int queueCount(String topic) {
     TopicConfig config = topics.find(topic);
     return config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
+  }
+
+  public StoredQueues storedQueues() {
+    return storedQueues;
   }
 
   /** Returns the queues that {@link #queueCount} counts. */
@@ -293,6 +300,7 @@ public final class TopicManager implements TopicServices {
 
   /** Adds to the cache a topic whose row was written. */
   public void written(TopicConfig topic) {
+
     fence.open(topic.name(), Math.max(topic.readQueues(), topic.writeQueues()));
     topics.put(topic);
   }

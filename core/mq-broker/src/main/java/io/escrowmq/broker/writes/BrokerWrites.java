@@ -1,10 +1,13 @@
 package io.escrowmq.broker.writes;
 
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.DelegatingStorage;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -15,12 +18,21 @@ public final class BrokerWrites extends DelegatingStorage {
   private final QueueFence fence = new QueueFence();
   private final DelaySequencer sequencer;
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> engineWriter;
+  private volatile BiConsumer<Message, CompletionStage<?>> holdListener = (_, _) -> {};
 
   /** Wraps a store. Blocks. */
   public BrokerWrites(Storage engine) {
     super(engine);
     this.sequencer = new DelaySequencer(engine.tables());
     this.engineWriter = engine::write;
+  }
+
+  /**
+   * Sets the receiver of each message that a batch holds, and of the batch's result. The receiver
+   * must not block.
+   */
+  public void setHoldListener(BiConsumer<Message, CompletionStage<?>> listener) {
+    holdListener = listener;
   }
 
   public QueueFence fence() {
@@ -39,6 +51,12 @@ public final class BrokerWrites extends DelegatingStorage {
   /** Writes a batch with the given writer, such as that of an intake table. */
   public CompletionStage<WriteReceipt> write(
       WriteBatch batch, Function<WriteBatch, CompletionStage<WriteReceipt>> writer) {
-    return fence.write(batch, () -> sequencer.write(batch, writer));
+    CompletionStage<WriteReceipt> result = fence.write(batch, () -> sequencer.write(batch, writer));
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Hold hold) {
+        holdListener.accept(hold.message(), result);
+      }
+    }
+    return result;
   }
 }

@@ -31,6 +31,11 @@ record NamedGroupAdmin(GroupAdmin delegate, QueueNumberMapping mapping) implemen
   }
 
   @Override
+  public List<GroupStatus> statusesOf(List<String> groups) {
+    return delegate.statusesOf(groups).stream().map(this::toExternal).toList();
+  }
+
+  @Override
   public List<ResetEffect> previewReset(String group, Map<QueueId, Long> offsets) {
     Map<QueueId, Long> inner = new HashMap<>();
     offsets.forEach((queue, offset) -> inner.put(mapping.toInternal(queue), offset));

@@ -105,6 +105,14 @@ record NamedGroupDirectory(
     }
 
     @Override
+    public Map<String, Map<QueueId, Long>> ofTopics(Set<String> topics) {
+      Map<String, Map<QueueId, Long>> found =
+          queueNumberMapping.toExternalByName(delegate.ofTopics(topics));
+      found.values().removeIf(Map::isEmpty);
+      return found;
+    }
+
+    @Override
     public Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
       return queueNumberMapping.toExternal(delegate.places(consumerGroup, topics));
     }

@@ -252,6 +252,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
           null);
     }
     ResultPage<String> page = query.page(query.limit(), names, lags::lag);
+    lags.load(page.entries());
     long nowMs = time.nowMs();
     return new Groups(
         page.entries().stream().map(name -> view(lags, name, nowMs)).toList(),

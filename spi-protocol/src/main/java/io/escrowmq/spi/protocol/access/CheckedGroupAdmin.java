@@ -32,6 +32,12 @@ record CheckedGroupAdmin(
   }
 
   @Override
+  public List<GroupStatus> statusesOf(List<String> groups) {
+    groups.forEach(group -> permissionChecker.requireDescribe(Resource.group(group)));
+    return admin.statusesOf(groups).stream().map(this::withoutDeniedTopics).toList();
+  }
+
+  @Override
   public List<ResetEffect> previewReset(String group, Map<QueueId, Long> offsets) {
     permissionChecker.requireGroup(group, PermissionChecker.DESCRIBE);
     offsets

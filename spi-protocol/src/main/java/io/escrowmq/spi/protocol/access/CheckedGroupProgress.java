@@ -22,12 +22,20 @@ record CheckedGroupProgress(
   @Override
   public Map<String, Map<QueueId, Long>> all() {
     permissionChecker.requireCluster(PermissionChecker.GET);
-    Map<String, Map<QueueId, Long>> all = progress.all();
-    if (permissionChecker.hasDeniedTopics()) {
-      all = new TreeMap<>(all);
-      all.replaceAll((_, offsets) -> withoutDeniedTopics(offsets));
-    }
-    return all;
+    return eachWithoutDeniedTopics(progress.all());
+  }
+
+  @Override
+  public Map<String, Map<QueueId, Long>> ofTopics(Set<String> topics) {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return eachWithoutDeniedTopics(progress.ofTopics(topics));
+  }
+
+  private Map<String, Map<QueueId, Long>> eachWithoutDeniedTopics(
+      Map<String, Map<QueueId, Long>> byGroup) {
+    Map<String, Map<QueueId, Long>> shown = new TreeMap<>(byGroup);
+    shown.replaceAll((_, offsets) -> withoutDeniedTopics(offsets));
+    return shown;
   }
 
   /** Omits the topics that an ACL entry denies to the caller. */

@@ -64,6 +64,13 @@ record CheckedTransactionAdmin(
   }
 
   @Override
+  public Sample sample(TransactionEntry.State state) {
+    requireViewRole();
+    Sample sample = admin.sample(state);
+    return new Sample(allowed(sample.entries(), topics()::of), sample.ageMs());
+  }
+
+  @Override
   public Optional<Details> find(String handle) {
     requireViewRole();
     Optional<Details> found = admin.find(handle);

@@ -15,6 +15,11 @@ public interface GroupAdmin {
   /** Returns the status of all groups in name order, from one scan of the store. */
   List<GroupStatus> statuses();
 
+  /** Returns the status of each given group, and reads only the offsets of these groups. */
+  default List<GroupStatus> statusesOf(List<String> groups) {
+    return groups.stream().map(this::status).toList();
+  }
+
   /** Like {@link #statuses}, but only with the queues of a topic and the groups that read them. */
   List<GroupStatus> statusesIn(String topic);
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.transactions;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,44 @@ public interface TransactionDesk {
    * number of transactions, so a short or empty page is not necessarily the last.
    */
   Page list(Query query);
+
+  /**
+   * Returns up to {@link Sample#MAX_ENTRIES} held or parked transactions for monitoring. A broker
+   * reuses a large sample for up to a minute.
+   */
+  default Sample sample(TransactionEntry.State state) {
+    List<TransactionEntry> entries = new ArrayList<>();
+    Optional<String> any = Optional.empty();
+    Optional<String> cursor = Optional.empty();
+    do {
+      Page page =
+          list(
+              new Query(
+                  Set.of(state),
+                  any,
+                  any,
+                  any,
+                  0,
+                  Math.min(Sample.PAGE_SIZE, Sample.MAX_ENTRIES - entries.size()),
+                  cursor));
+      entries.addAll(page.entries());
+      cursor = page.cursor();
+    } while (cursor.isPresent() && entries.size() < Sample.MAX_ENTRIES);
+    return new Sample(List.copyOf(entries), 0);
+  }
+
+  /**
+   * Some transactions of one state.
+   *
+   * @param ageMs the time since the transactions were read
+   */
+  record Sample(List<TransactionEntry> entries, long ageMs) {
+
+    /** The size of the largest sample. */
+    public static final int MAX_ENTRIES = 10_000;
+
+    private static final int PAGE_SIZE = 1_000;
+  }
 
   /** Returns a transaction with its history, or empty if the transaction is unknown. */
   Optional<Details> find(String handle);

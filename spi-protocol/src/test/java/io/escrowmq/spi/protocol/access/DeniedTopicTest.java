@@ -120,8 +120,10 @@ final class DeniedTopicTest {
           "AuditLog.entries",
           "GroupAdmin.status",
           "GroupAdmin.statuses",
+          "GroupAdmin.statusesOf",
           "GroupProgress.all",
           "GroupProgress.of",
+          "GroupProgress.ofTopics",
           "MessageDesk.recallable",
           "MetricHistory.findings",
           "OrderingWaits.blockerOf",
@@ -134,6 +136,7 @@ final class DeniedTopicTest {
           "TransactionContents.of",
           "TransactionDesk.list",
           "TransactionDesk.proposals",
+          "TransactionDesk.sample",
           "TransactionDesk.trail");
 
   private static final PolicyEntry DENIAL =

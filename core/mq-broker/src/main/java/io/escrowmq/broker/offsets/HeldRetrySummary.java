@@ -1,0 +1,127 @@
+package io.escrowmq.broker.offsets;
+
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A lower bound of the origin times of the retries that wait for their delay. The bound is lowered
+ * whenever a retry is held, and rises when a group has no waiting retry or after a {@link
+ * #rescanIfDue rescan}. Except for {@link #onHeld}, one thread calls at a time.
+ */
+final class HeldRetrySummary {
+
+  private static final int PAGE_SIZE = 1_000;
+  private static final Duration MIN_RESCAN_INTERVAL = Duration.ofHours(6);
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final Predicate<String> topicExists;
+
+  /** Separate from {@link #known}, so that a retry survives a concurrent cleanup or rescan. */
+  private final Map<Origin, Long> recent = new ConcurrentHashMap<>();
+
+  private Map<Origin, Long> known = new HashMap<>();
+  private long nextRescanNanos;
+  private boolean mayHaveEarlierRetries;
+
+  private record Origin(String retryTopic, String topic) {}
+
+  /**
+   * Creates the summary before the broker accepts retries. The stored retries have unknown origins.
+   * Blocks.
+   */
+  HeldRetrySummary(Storage storage, TimeSource time, Predicate<String> topicExists) {
+    this.storage = storage;
+    this.time = time;
+    this.topicExists = topicExists;
+    this.mayHaveEarlierRetries =
+        !storage.escrow().scan(HoldKind.DELAY, Optional.empty(), 1).isEmpty();
+    this.nextRescanNanos =
+        time.nanos() + (mayHaveEarlierRetries ? 0 : MIN_RESCAN_INTERVAL.toNanos());
+  }
+
+  /** Adds a retry when its write has ended, whatever the outcome. Thread-safe; does not block. */
+  void onHeld(Message message, CompletionStage<?> write) {
+    if (TopicNames.isRetry(message.topic())) {
+      Map<Origin, Long> origins = new HashMap<>();
+      add(origins, message, time.nowMs());
+      var _ =
+          write.whenComplete(
+              (_, _) -> origins.forEach((origin, ms) -> recent.merge(origin, ms, Math::min)));
+    }
+  }
+
+  /**
+   * Returns the bound for the messages of these topics; {@link Long#MAX_VALUE} if there are none.
+   */
+  long oldestOriginMs(Set<String> topics) {
+    for (Origin origin : List.copyOf(recent.keySet())) {
+      known.merge(origin, Objects.requireNonNull(recent.remove(origin)), Math::min);
+    }
+    Set<String> waiting = heldRetries().map(Escrow.HoldGroup::topic).collect(Collectors.toSet());
+    if (mayHaveEarlierRetries) {
+      waiting.forEach(it ->
+          known.put(new Origin(it, FailedMessageSummary.ANY_TOPIC), DeliveryHorizon.UNKNOWN_MS));
+      mayHaveEarlierRetries = false;
+    }
+    known.keySet().removeIf(origin -> !waiting.contains(origin.retryTopic()));
+    return known.entrySet().stream()
+        .filter(it ->
+            it.getKey().topic().equals(FailedMessageSummary.ANY_TOPIC)
+                || topics.contains(it.getKey().topic()))
+        .mapToLong(Map.Entry::getValue)
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  /**
+   * Makes the bound exact by reading all waiting retries. Returns false if the last rescan is too
+   * recent.
+   */
+  boolean rescanIfDue() {
+    if (time.nanos() - nextRescanNanos < 0) {
+      return false;
+    }
+    Escrow escrow = storage.escrow();
+    Map<Origin, Long> found = new HashMap<>();
+    for (HoldKind kind : heldRetries().map(Escrow.HoldGroup::kind).distinct().toList()) {
+      Stream.iterate(
+              escrow.scan(kind, Optional.empty(), PAGE_SIZE),
+              page -> !page.isEmpty(),
+              page -> escrow.scan(kind, Optional.of(page.getLast().id()), PAGE_SIZE))
+          .flatMap(List::stream)
+          .filter(entry -> TopicNames.isRetry(entry.queue().topic()))
+          .flatMap(entry -> escrow.get(entry.id()).stream())
+          .forEach(held -> add(found, held.message(), held.entry().heldAtMs()));
+    }
+    known = found;
+    nextRescanNanos = time.nanos() + MIN_RESCAN_INTERVAL.toNanos();
+    return true;
+  }
+
+  private Stream<Escrow.HoldGroup> heldRetries() {
+    return storage.escrow().counts().keySet().stream().filter(it -> TopicNames.isRetry(it.topic()));
+  }
+
+  private void add(Map<Origin, Long> origins, Message retry, long heldAtMs) {
+    long originMs = DeliveryHorizon.originMs(retry, heldAtMs);
+    DeliveryHorizon.topicsOf(retry)
+        .map(topic -> topicExists.test(topic) ? topic : FailedMessageSummary.ANY_TOPIC)
+        .forEach(topic -> origins.merge(new Origin(retry.topic(), topic), originMs, Math::min));
+  }
+}

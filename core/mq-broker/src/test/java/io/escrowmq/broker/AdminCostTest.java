@@ -1,0 +1,229 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.TopicChanges;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.DeadLetterChange;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.testkit.ForwardingStorage;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Monitoring and previews read as much from a crowded store as from a small one. */
+final class AdminCostTest {
+
+  private static final QueueId ORDERS = new QueueId("orders", 0);
+  private static final QueueId LETTERS = new QueueId("%DLQ%g", 0);
+
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+  private final Map<String, Integer> calls = new HashMap<>();
+  private final Thread testThread = Thread.currentThread();
+  private long results;
+
+  @BeforeEach
+  void start() {
+    fixture.broker.close();
+    Storage counted =
+        new ForwardingStorage(fixture.storage) {
+          @Override
+          public Tables tables() {
+            return counting(Tables.class, super.tables());
+          }
+
+          @Override
+          public Escrow escrow() {
+            return counting(Escrow.class, super.escrow());
+          }
+
+          @Override
+          public MessageLog log() {
+            return counting(MessageLog.class, super.log());
+          }
+        };
+    fixture.broker =
+        MessageBroker.start(
+            BrokerSettings.DEFAULT,
+            counted,
+            new BrokerRuntime(fixture.time, fixture.scheduler, Runnable::run, fixture.spans),
+            () -> {},
+            LinkFeature.Factory.NONE);
+    fixture.broker.advertise(BrokerFixture.ADDRESS);
+    fixture.topic("orders", 1);
+    groups().admin().ensureExists("g");
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private <T> T counting(Class<T> type, T target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              Object result = method.invoke(target, arguments);
+              if (Thread.currentThread().equals(testThread)) {
+                calls.merge(method.getName(), 1, Integer::sum);
+                results +=
+                    1
+                        + (result instanceof List<?> rows ? rows.size() : 0)
+                        + (result instanceof Map<?, ?> rows ? rows.size() : 0);
+              }
+              return result;
+            }));
+  }
+
+  /** Returns the number of reads and of the rows that they return. */
+  private long costOf(Runnable action) {
+    calls.clear();
+    results = 0;
+    action.run();
+    return results;
+  }
+
+  private GroupDirectory groups() {
+    return fixture.broker.operations().groups();
+  }
+
+  private void failMessages(int count, int delayLevel) {
+    fixture.send("orders", "template");
+    Message template = fixture.messages(ORDERS).getLast();
+    for (int i = 1; i < count; i++) {
+      fixture.send("orders", "m");
+    }
+    fixture.messages(ORDERS).stream()
+        .skip(template.queueOffset())
+        .forEach(it ->
+            BrokerFixture.get(
+                fixture
+                    .broker
+                    .sending()
+                    .sendBack(
+                        new SendBackRequest(
+                            "g", it.position(), "", delayLevel, OptionalInt.empty()))));
+  }
+
+  @Test
+  void aTopicsPreviewsAndReadersIgnoreOtherTopics() {
+    fixture.send("orders", "read");
+    fixture.send("orders", "unread");
+    TopicChanges changes = fixture.broker.topics().changes();
+    TopicConfig shorter =
+        new TopicConfig(
+            "orders",
+            1,
+            1,
+            TopicConfig.READ | TopicConfig.WRITE,
+            0,
+            false,
+            Map.of("retention.ms", "3600000"));
+    assertThat(changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN).retention())
+        .isPresent();
+    fixture.broker.offsets().commit("g", ORDERS, 1);
+    Runnable queries =
+        () -> {
+          changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN);
+          assertThat(changes.previewDeletion("orders").loss().unread()).isOne();
+          assertThat(groups().consuming("orders")).containsExactly("g");
+          assertThat(groups().admin().statusesIn("orders")).hasSize(1);
+        };
+    long alone = costOf(queries);
+
+    for (int i = 0; i < 20; i++) {
+      fixture.topic("t" + i, 1);
+      fixture.send("t" + i, "m");
+      fixture.broker.offsets().commit("g", new QueueId("t" + i, 0), 1);
+    }
+
+    assertThat(costOf(queries)).isEqualTo(alone);
+  }
+
+  @Test
+  void aPageOfGroupsCountsTheHoldsOnce() {
+    costOf(() -> assertThat(groups().admin().statusesOf(List.of("g", "h", "i"))).hasSize(3));
+
+    assertThat(calls).containsEntry("counts", 1);
+  }
+
+  @Test
+  void theDeliveryHorizonReadsNoWaitingRetry() {
+    Runnable query = () -> fixture.broker.offsets().oldestDeliverableAge("other", Set.of("orders"));
+    failMessages(5, 18);
+    long few = costOf(query);
+
+    failMessages(50, 18);
+
+    assertThat(costOf(query)).isEqualTo(few);
+  }
+
+  @Test
+  void deadLettersAreCountedWithoutTheirRows() {
+    DeadLetterDesk desk = fixture.broker.operations().messageAdmin().deadLetters();
+    failMessages(100, -1);
+    assertThat(desk.open(LETTERS, 0, 100).count()).isEqualTo(100);
+    desk.resend(order(0, 30));
+    desk.change(new DeadLetterChange(order(20, 60), new DeadLetterChange.Purge(), false));
+
+    costOf(() -> {
+      assertThat(desk.open(LETTERS, 0, 100)).isEqualTo(new DeadLetterDesk.Open(40, 60));
+      assertThat(desk.removed(LETTERS)).hasSize(40).startsWith(20L);
+    });
+
+    assertThat(calls).doesNotContainKey("scan");
+  }
+
+  private static DeadLetterDesk.Order order(long from, long end) {
+    return new DeadLetterDesk.Order(
+        "g",
+        LongStream.range(from, end).mapToObj(it -> new DeadLetterDesk.Letter(0, it)).toList(),
+        false,
+        "ann",
+        "");
+  }
+
+  @Test
+  void manyUndecidedTransactionsAreReadAgainWhenTheirNumberChanges() {
+    TransactionDesk desk = fixture.broker.operations().transactionAdmin();
+    hold(500);
+    assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(500);
+
+    assertThat(costOf(() -> desk.sample(TransactionEntry.State.HELD))).isLessThan(10);
+
+    hold(50);
+    assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(550);
+  }
+
+  private void hold(int count) {
+    for (int i = 0; i < count; i++) {
+      fixture.send(
+          Requests.to("orders")
+              .body(count + "-" + i)
+              .key("K" + count + "-" + i)
+              .property("TRAN_MSG", "true")
+              .property("PGROUP", "bank"));
+    }
+  }
+}
