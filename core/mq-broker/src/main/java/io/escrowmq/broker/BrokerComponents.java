@@ -274,6 +274,7 @@ final class BrokerComponents {
         rules,
         core.admissionControl(),
         core.authority(),
+        core.storage(),
         core.runtime().time());
   }
 

@@ -139,7 +139,7 @@ final class AdminCostTest {
             TopicConfig.READ | TopicConfig.WRITE,
             0,
             false,
-            Map.of("retention.ms", "3600000"));
+            Map.of("reserve.time", "60"));
     assertThat(changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN).retention())
         .isPresent();
     fixture.broker.offsets().commit("g", ORDERS, 1);
@@ -183,6 +183,7 @@ final class AdminCostTest {
   void deadLettersAreCountedWithoutTheirRows() {
     DeadLetterDesk desk = fixture.broker.operations().messageAdmin().deadLetters();
     failMessages(100, -1);
+    fixture.broker.offsets().commit("g", new QueueId("%RETRY%g", 0), 0);
     assertThat(desk.open(LETTERS, 0, 100).count()).isEqualTo(100);
     desk.resend(order(0, 30));
     desk.change(new DeadLetterChange(order(20, 60), new DeadLetterChange.Purge(), false));

@@ -12,14 +12,18 @@ import io.escrowmq.spi.protocol.transactions.TransactionContents;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.HoldScanCache;
 import io.escrowmq.tx.OperatorDecisions;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -35,7 +39,7 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
   private final CheckRulesDesk rules;
   private final BrokerAdmissionControl admissionControl;
   private final Authority authority;
-  private final TransactionSampleCache samples;
+  private final Map<TransactionEntry.State, HoldScanCache<Sample>> samples;
 
   public BrokerTransactionAdmin(
       TransactionCoordinator coordinator,
@@ -43,8 +47,14 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
       CheckRulesDesk rules,
       BrokerAdmissionControl admissionControl,
       Authority authority,
+      Storage storage,
       TimeSource time) {
-    this.samples = new TransactionSampleCache(coordinator, time);
+    this.samples =
+        Map.of(
+            TransactionEntry.State.HELD,
+            new HoldScanCache<>(storage, HoldKind.TRANSACTION, time),
+            TransactionEntry.State.PARKED,
+            new HoldScanCache<>(storage, HoldKind.PARKED, time));
     this.coordinator = coordinator;
     this.decisions = decisions;
     this.rules = rules;
@@ -113,7 +123,13 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
 
   @Override
   public Sample sample(TransactionEntry.State state) {
-    return checked(() -> samples.get(state, () -> TransactionDesk.super.sample(state)));
+    HoldScanCache<Sample> cache = samples.get(state);
+    if (cache == null) {
+      return TransactionDesk.super.sample(state);
+    }
+    HoldScanCache.Result<Sample> result =
+        checked(() -> cache.get(() -> TransactionDesk.super.sample(state)));
+    return new Sample(result.value().entries(), result.ageMs());
   }
 
   @Override
