@@ -48,8 +48,7 @@ final class OutboxAdmin {
       String first =
           "(select state, created_at_ms from "
               + all
-              + " order by id"
-              + connection.dialect().limit(MIN_LARGE_TABLE_ROWS)
+              + " order by " + connection.dialect().orderWithinState() + connection.dialect().limit(MIN_LARGE_TABLE_ROWS)
               + ") first_rows";
       Totals totals = totalsOf(connection, first);
       if (totals.rows() < MIN_LARGE_TABLE_ROWS) {
@@ -94,13 +93,15 @@ final class OutboxAdmin {
   List<RejectedMessage> rejected(int limit) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
       OutboxDialect dialect = connection.dialect();
-      // The addition keeps optimizers away from the primary key, which has the whole backlog.
+      // The primary key soon leads to many rejected rows, but to a few only through the backlog.
+Totals known = lastLargeCount;
+boolean many = known != null && known.rejected() >= MIN_LARGE_TABLE_ROWS;
       String sql =
           "select message_id, topic, properties, created_at_ms, reason from "
-              + dialect.byState(table.name())
+              + (many ? dialect.committed(table.name()) : dialect.byState(table.name()))
               + " where "
               + IS_REJECTED
-              + " order by id + 0"
+              + (many ? " order by id" : " order by id + 0")
               + dialect.limit(limit);
       return connection.queryAnyServer(
           sql,
