@@ -114,11 +114,23 @@ final class OldRowDeleter {
   }
 
   private int deleteRange(Connection connection, long afterMs, long untilMs) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement("delete from " + table + IN_RANGE)) {
+    // Without the order and the limit, MySQL may scan and lock the whole table.
+    boolean limited = InboxDialect.of(connection) == InboxDialect.MARIADB;
+    String sql =
+        "delete from "
+            + table
+            + IN_RANGE
+            + (limited ? " order by processed_at_ms limit " + BATCH_SIZE : "");
+    try (PreparedStatement delete = connection.prepareStatement(sql)) {
       delete.setLong(1, afterMs);
       delete.setLong(2, untilMs);
-      return delete.executeUpdate();
+      int deleted = 0;
+      int last;
+      do {
+        last = delete.executeUpdate();
+        deleted += last;
+      } while (limited && last == BATCH_SIZE);
+      return deleted;
     }
   }
 

@@ -48,7 +48,9 @@ final class OutboxAdmin {
       String first =
           "(select state, created_at_ms from "
               + all
-              + " order by " + connection.dialect().orderWithinState() + connection.dialect().limit(MIN_LARGE_TABLE_ROWS)
+              + " order by "
+              + connection.dialect().orderWithinState()
+              + connection.dialect().limit(MIN_LARGE_TABLE_ROWS)
               + ") first_rows";
       Totals totals = totalsOf(connection, first);
       if (totals.rows() < MIN_LARGE_TABLE_ROWS) {
@@ -94,8 +96,8 @@ final class OutboxAdmin {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
       OutboxDialect dialect = connection.dialect();
       // The primary key soon leads to many rejected rows, but to a few only through the backlog.
-Totals known = lastLargeCount;
-boolean many = known != null && known.rejected() >= MIN_LARGE_TABLE_ROWS;
+      Totals known = lastLargeCount;
+      boolean many = known != null && known.rejected() >= MIN_LARGE_TABLE_ROWS;
       String sql =
           "select message_id, topic, properties, created_at_ms, reason from "
               + (many ? dialect.committed(table.name()) : dialect.byState(table.name()))

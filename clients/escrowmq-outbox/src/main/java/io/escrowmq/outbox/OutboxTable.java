@@ -136,7 +136,10 @@ public final class OutboxTable {
         if (served.test(location)) {
           return Optional.of(new OutboxReceipt(row.messageId(), location));
         }
-        update(connection, "delete from " + name() + " where state = 'new' and id = ?", List.of(inserted.getLong(1)));
+        update(
+            connection,
+            "delete from " + name() + " where state = 'new' and id = ?",
+            List.of(inserted.getLong(1)));
         return Optional.empty();
       }
     }

@@ -373,9 +373,13 @@ final class RowStore {
     if (dialect() == OutboxDialect.POSTGRESQL) {
       values.add(rows.stream().mapToLong(RowId::id).toArray());
       values.add(rows.stream().mapToLong(RowId::nonce).toArray());
-      // With the statistics of an empty table, a plain condition may scan the whole index of states.
-// The order selects the primary key. A row that another session changes meanwhile is not found.
-return "ctid = any(array(select ctid from " + table + " where id = any(?) order by id)) and nonce = any(?)";
+      // With the statistics of an empty table, a plain condition may scan the whole index of
+      // states.
+      // The order selects the primary key. A row that another session changes meanwhile is not
+      // found.
+      return "ctid = any(array(select ctid from "
+          + table
+          + " where id = any(?) order by id)) and nonce = any(?)";
     }
     return in("id", rows.stream().map(RowId::id).toList(), values)
         + " and "
