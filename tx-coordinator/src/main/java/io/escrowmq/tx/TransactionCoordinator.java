@@ -64,6 +64,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final CheckScheduler scheduler;
   private final MultiMessageCoordinator multiMessage;
   private final CheckRuleRegistry rules;
+  private final HoldScanCache<Long> oldestOpen;
 
   private TransactionCoordinator(
       Storage storage,
@@ -79,6 +80,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.storage = storage;
     this.rules = rules;
     this.time = time;
+    this.oldestOpen = new HoldScanCache<>(storage, HoldKind.TRANSACTION, time);
     this.handleGenerator = handleGenerator;
     this.stateMachine = stateMachine;
     this.loop = new DecisionLoop(storage);
@@ -329,7 +331,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     statistics.put("delayed-pending", count(counts, HoldKind.DELAY));
     statistics.put(BrokerStatistics.TRANSACTIONS_OPEN, count(counts, HoldKind.TRANSACTION));
     statistics.put(BrokerStatistics.TRANSACTIONS_PARKED, count(counts, HoldKind.PARKED));
-    statistics.put("transactions-oldest-open-ms", oldestOpenMs());
+    statistics.put("transactions-oldest-open-ms", oldestOpen.get(this::oldestOpenMs).value());
     statistics.put("transactions-waiting-for-producer", scheduler.waitingForProducer());
     events.addTo(statistics);
     multiMessage.addTo(statistics);

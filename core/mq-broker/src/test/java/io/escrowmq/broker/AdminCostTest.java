@@ -212,6 +212,8 @@ final class AdminCostTest {
     assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(500);
 
     assertThat(costOf(() -> desk.sample(TransactionEntry.State.HELD))).isLessThan(10);
+    fixture.broker.operations().statistics();
+    assertThat(costOf(fixture.broker.operations()::statistics)).isLessThan(50);
 
     hold(50);
     assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(550);

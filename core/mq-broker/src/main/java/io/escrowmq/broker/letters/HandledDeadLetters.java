@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -9,6 +10,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,6 +28,9 @@ final class HandledDeadLetters {
 
   private final Storage storage;
   private final Map<QueueId, Marks> byQueue = new HashMap<>();
+
+  /** Set when a failed change may have written rows. */
+  private final AtomicBoolean stale = new AtomicBoolean();
 
   /**
    * The bits of one queue, from {@code firstOffset} on. Every removed dead letter is also handled.
@@ -94,9 +99,8 @@ final class HandledDeadLetters {
           .forEach((number, offsets) -> refresh(new QueueId(topic, number), offsets));
       return result;
     } catch (RuntimeException e) {
-      synchronized (this) {
-        byQueue.keySet().removeIf(queue -> queue.topic().equals(topic));
-      }
+      stale.set(true);
+      StoreWrites.ifAppliedLate(e, () -> stale.set(true));
       throw e;
     }
   }
@@ -114,6 +118,9 @@ final class HandledDeadLetters {
   }
 
   private Marks marksOf(QueueId queue) {
+    if (stale.getAndSet(false)) {
+      byQueue.clear();
+    }
     QueueBounds bounds = storage.log().bounds(queue);
     Marks known = byQueue.get(queue);
     if (known != null && bounds.min() - known.firstOffset() <= MAX_EXPIRED_BITS) {

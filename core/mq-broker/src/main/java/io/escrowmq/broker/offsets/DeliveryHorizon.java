@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteReceipt;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,7 +58,7 @@ public final class DeliveryHorizon {
   }
 
   /** Receives every message that the broker holds, with the stage of its write. Does not block. */
-  public void onHeld(Message message, CompletionStage<?> write) {
+  public void onHeld(Message message, CompletionStage<WriteReceipt> write) {
     heldRetries.onHeld(message, write);
   }
 

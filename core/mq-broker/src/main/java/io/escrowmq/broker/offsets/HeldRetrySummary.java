@@ -6,6 +6,8 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -57,12 +59,13 @@ final class HeldRetrySummary {
   }
 
   /** Adds a retry when its write has ended, whatever the outcome. Thread-safe; does not block. */
-  void onHeld(Message message, CompletionStage<?> write) {
+  void onHeld(Message message, CompletionStage<WriteReceipt> write) {
     if (TopicNames.isRetry(message.topic())) {
       Map<Origin, Long> origins = new HashMap<>();
       add(origins, message, time.nowMs());
       var _ =
-          write.whenComplete(
+          Receipts.whenSettled(
+              write,
               (_, _) -> origins.forEach((origin, ms) -> recent.merge(origin, ms, Math::min)));
     }
   }

@@ -18,7 +18,7 @@ public final class BrokerWrites extends DelegatingStorage {
   private final QueueFence fence = new QueueFence();
   private final DelaySequencer sequencer;
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> engineWriter;
-  private volatile BiConsumer<Message, CompletionStage<?>> holdListener = (_, _) -> {};
+  private volatile BiConsumer<Message, CompletionStage<WriteReceipt>> holdListener = (_, _) -> {};
 
   /** Wraps a store. Blocks. */
   public BrokerWrites(Storage engine) {
@@ -31,7 +31,7 @@ public final class BrokerWrites extends DelegatingStorage {
    * Sets the receiver of each message that a batch holds, and of the batch's result. The receiver
    * must not block.
    */
-  public void setHoldListener(BiConsumer<Message, CompletionStage<?>> listener) {
+  public void setHoldListener(BiConsumer<Message, CompletionStage<WriteReceipt>> listener) {
     holdListener = listener;
   }
 
