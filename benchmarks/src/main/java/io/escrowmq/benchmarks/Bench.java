@@ -53,6 +53,8 @@ public final class Bench {
                  takes --turns (default 5), --seconds (5) and one number of --threads (1000; transactions use a fifth)
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
+        aged     transactional sends on PostgreSQL with a week of decisions and many delayed messages, compared with an empty store,
+                 through several retention passes; exits with 1 if a send is refused or the ratio is below 0.9
         history  10,000 topics and 1,000 groups: the size of seven days of history, the console's requests, and sends with and
                  without the history for --minutes N (default 1); Linux only; exits with 1 if a target is missed
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
@@ -76,7 +78,8 @@ public final class Bench {
         --threads N,M        transactions, cluster, http, mqtt, saga: numbers of sending threads (default 16,64; cluster: 64,1024; http, mqtt: 64; saga: 1,64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy
-        --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog
+        --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog,
+                             blocked, dead-letters, delayed, due, connections
                              client: only both (the first part) or official (the second)
         --n N                growth: initial size, followed by 10 and 100 times that size (default: depends on the scenario; queues: at most 40)
         --log-gb N           start: size of the log before the SIGKILL (default 10)
@@ -183,13 +186,16 @@ public final class Bench {
     all.put("delay", () -> new DelayBenchmark(setup).run());
     all.put("history", () -> new HistoryBenchmark(setup).run());
     all.put("growth", () -> growth(setup));
+    all.put("aged", () -> configured(() -> new AgedStoreBenchmark(setup)).run());
     all.put("start", () -> new StartBenchmark(setup).run());
     return all;
   }
 
   /** Prints the usage and exits. */
   private static void exitWithUsage(String[] arguments) {
-    System.err.print(USAGE + "\n" + TransferBenchmark.USAGE + "\n" + SpeedBenchmark.USAGE);
+    System.err.print(
+        String.join(
+            "\n", USAGE, AgedStoreBenchmark.USAGE, TransferBenchmark.USAGE, SpeedBenchmark.USAGE));
     System.exit(Stream.of(arguments).anyMatch(it -> it.matches("(--)?help")) ? 0 : 2);
   }
 

@@ -63,7 +63,7 @@ final class SendSeries {
   }
 
   /** Runs one round on a new topic, so that late decisions from earlier rounds are not counted. */
-  void runRound(ClientLoad load, int threads, boolean isMeasured) throws Exception {
+  LoadResult runRound(ClientLoad load, int threads, boolean isMeasured) throws Exception {
     String topic = "bench-" + System.nanoTime();
     long visibleBefore = producers.create(topic);
     Map<String, Long> before = cpuNanos();
@@ -82,6 +82,12 @@ final class SendSeries {
       acknowledged.add(sent);
       visible.add(counted);
     }
+    return counted;
+  }
+
+  /** Returns the visible messages of all measured rounds. */
+  LoadResult total() {
+    return visible.sum();
   }
 
   /**

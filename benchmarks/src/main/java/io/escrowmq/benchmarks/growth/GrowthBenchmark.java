@@ -19,7 +19,8 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, long lengthNanos) {
 
   private static final String ALL =
-      "topics,queues,groups,members,key,keys,open-transactions,transactions,backlog";
+      "topics,queues,groups,members,key,keys,open-transactions,transactions,backlog,"
+          + "blocked,dead-letters,delayed,due,connections";
 
   private static final int SAMPLE_INTERVALS = 5;
 
@@ -57,6 +58,8 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     settings.add("--escrowmq.storage.type=" + storage);
     // Prevent check-backs for open transactions during the measurement.
     settings.add("--escrowmq.transactions.check-first=1h");
+    // All connections of the benchmark come from one address.
+    settings.add("--escrowmq.remoting.max-connections-per-address=15000");
     if (!storage.equals("jdbc")) {
       return measure(scenarioName, settings);
     }
@@ -93,6 +96,11 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
       case "transactions" ->
           new TransactionGrowthScenario(server, LocalTransactionState.COMMIT_MESSAGE);
       case "backlog" -> new BacklogGrowthScenario(server);
+      case "blocked" -> new BlockedKeyGrowthScenario(server);
+      case "dead-letters" -> new DeadLetterGrowthScenario(server);
+      case "delayed" -> new DelayGrowthScenario(server);
+      case "due" -> new DueTimeGrowthScenario(server);
+      case "connections" -> new ConnectionGrowthScenario(server);
       default -> throw new IllegalArgumentException(scenarioName);
     };
   }
@@ -120,13 +128,19 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
       queries.add(
           TimedQuery.overAll(
               "page of metrics", () -> server.get("/actuator/prometheus", "escrowmq_up")));
-      if (size == sizes.getFirst()) {
+      if (size == sizes.getFirst() || scenario.measuresRestart()) {
         warmUp(queries);
       }
       for (TimedQuery query : queries) {
         GrowthMeasure measure = query.singleEntity() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
         values.add(new MeasuredValue(query.name(), measure, median(query.action())));
       }
+      if (scenario.measuresRestart()) {
+        values.add(
+            new MeasuredValue(
+                "kill -9 to the first send", GrowthMeasure.TIME, seconds(server::restart)));
+      }
+      values.addAll(scenario.drain());
       bySize.add(values);
     }
     return IntStream.range(0, bySize.getFirst().size())
@@ -165,7 +179,7 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     return seconds;
   }
 
-  private static double seconds(ThrowingRunnable action) throws Exception {
+  static double seconds(ThrowingRunnable action) throws Exception {
     long begin = System.nanoTime();
     action.run();
     return (System.nanoTime() - begin) / 1e9;

@@ -12,6 +12,8 @@ enum GrowthMeasure {
   MEMORY(10e6, 1.1),
   /** Seconds to look up a single entity. */
   LOOK_UP(0.001, 0.2),
+  /** The longest wait of unrelated work, in seconds. A single pause of the machine decides it. */
+  STALL(0.5, 0.2),
   /** Seconds until group members that started together have completed the rebalance. */
   REBALANCE(2, 0.5);
 

@@ -1,7 +1,10 @@
 package io.escrowmq.benchmarks.growth;
 
 import io.escrowmq.benchmarks.harness.ThrowingRunnable;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 
 /**
@@ -9,6 +12,8 @@ import org.apache.rocketmq.client.impl.MQClientAPIImpl;
  * step by step.
  */
 abstract class GrowthScenario implements AutoCloseable {
+
+  private static final Duration SEND_INTERVAL = Duration.ofMillis(20);
 
   final GrowthServer server;
 
@@ -73,6 +78,41 @@ abstract class GrowthScenario implements AutoCloseable {
   /** Returns false if every size is built from scratch instead of extending the previous size. */
   boolean isIncremental() {
     return true;
+  }
+
+  /** Returns whether the server is killed and restarted at each size, after the queries. */
+  boolean measuresRestart() {
+    return false;
+  }
+
+  /** Removes the entities after all other measurements of a size, and returns the costs. */
+  List<MeasuredValue> drain() throws Exception {
+    return List.of();
+  }
+
+  /** Adds the queries whose cost must not depend on the messages that wait in the server. */
+  List<TimedQuery> withUnrelatedQueries(TimedQuery... own) {
+    List<TimedQuery> all = new ArrayList<>(List.of(own));
+    all.add(TimedQuery.lookup("status (REST)", () -> server.get("/api/v1/overview", "findings")));
+    all.add(unrelatedSend());
+    return all;
+  }
+
+  TimedQuery unrelatedSend() {
+    return TimedQuery.lookup("send to another topic", server::sendUnrelated);
+  }
+
+  /** Returns the duration of the work, and of the slowest send to another topic meanwhile. */
+  List<MeasuredValue> measureBesideSends(String name, ThrowingRunnable work) throws Exception {
+    FutureTask<Double> seconds = new FutureTask<>(() -> GrowthBenchmark.seconds(work));
+    Thread worker = Thread.ofPlatform().daemon().start(seconds);
+    double slowest = 0;
+    do {
+      slowest = Math.max(slowest, GrowthBenchmark.seconds(server::sendUnrelated));
+    } while (!worker.join(SEND_INTERVAL));
+    return List.of(
+        new MeasuredValue(name, GrowthMeasure.TIME, seconds.get()),
+        new MeasuredValue(name + ", slowest other send", GrowthMeasure.STALL, slowest));
   }
 
   @Override

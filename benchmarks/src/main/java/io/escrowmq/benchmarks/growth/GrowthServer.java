@@ -7,10 +7,13 @@ import io.escrowmq.benchmarks.harness.ProcessMemory;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.benchmarks.harness.ThrowingConsumer;
+import io.escrowmq.light.EscrowClient;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -33,11 +36,14 @@ final class GrowthServer implements AutoCloseable {
 
   private static final int THREADS = 16;
   private static final int BATCH = 64;
+  private static final String UNRELATED_TOPIC = "growth-unrelated";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Pattern NEXT = Pattern.compile("\"nextCursor\":\"([^\"]+)\"");
 
   private final Path home;
   private final ServerProcess process;
   private final DefaultMQProducer producer;
+  private final EscrowClient client;
 
   GrowthServer(Path home, List<String> settings) throws Exception {
     this.home = home;
@@ -45,6 +51,80 @@ final class GrowthServer implements AutoCloseable {
     this.producer =
         OfficialProducers.started(new DefaultMQProducer("growth-producer"), process.nameServer());
     producer.setSendMsgTimeout((int) REQUEST_TIMEOUT_MS);
+    this.client =
+        EscrowClient.at(process.nameServer())
+            .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS))
+            .start();
+  }
+
+  EscrowClient client() {
+    return client;
+  }
+
+  /** Kills and restarts the server, and returns when the server has acknowledged a send. */
+  void restart() throws Exception {
+    process.kill();
+    process.restart();
+    sendUnrelated();
+  }
+
+  /** Sends one message to a topic that no scenario grows. */
+  void sendUnrelated() throws Exception {
+    OfficialProducers.acknowledged(producer.send(new Message(UNRELATED_TOPIC, new byte[100])));
+  }
+
+  /** Creates a topic of four queues, and returns its name. */
+  String newTopic() throws Exception {
+    String topic = "growth-" + System.nanoTime();
+    createTopic(topic, 4);
+    return topic;
+  }
+
+  long visible(String topic) throws Exception {
+    return OfficialProducers.sumOfEndOffsets(producer, topic);
+  }
+
+  void awaitVisible(String topic, long messages) throws Exception {
+    awaitCount("visible messages", messages, () -> visible(topic));
+  }
+
+  /** Waits for a count. Throws if the count stops growing, or exceeds the expected value. */
+  static void awaitCount(String name, long expected, Callable<Long> count) throws Exception {
+    long reached = count.call();
+    long progressMs = System.currentTimeMillis();
+    while (reached < expected && System.currentTimeMillis() - progressMs < REQUEST_TIMEOUT_MS) {
+      Thread.sleep(POLL_INTERVAL);
+      long previous = reached;
+      reached = count.call();
+      if (reached > previous) {
+        progressMs = System.currentTimeMillis();
+      }
+    }
+    require(reached == expected, reached + " " + name + " instead of " + expected);
+  }
+
+  /**
+   * Repeats a bulk change of the REST API with each cursor, and returns the sum of the counts.
+   *
+   * @param members the members of the request's JSON object
+   */
+  long postPages(String path, String members) {
+    long count = 0;
+    String cursor = "";
+    do {
+      String response = process.request("POST", path, "{" + members + cursor + "}");
+      require(response.contains("\"applied\":true"), response);
+      count += numberIn(response, "count");
+      Matcher next = NEXT.matcher(response);
+      cursor = next.find() ? ",\"cursor\":\"" + next.group(1) + "\"" : "";
+    } while (!cursor.isEmpty());
+    return count;
+  }
+
+  /** Returns a number of a JSON response, or -1 if the response lacks the member. */
+  static long numberIn(String json, String member) {
+    Matcher found = Pattern.compile("\"" + member + "\":([0-9]+)").matcher(json);
+    return found.find() ? Long.parseLong(found.group(1)) : -1;
   }
 
   String nameServer() {
@@ -162,6 +242,7 @@ final class GrowthServer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    client.close();
     producer.shutdown();
     process.close();
     Path _ = StorageLoad.deleteDirectory(home);

@@ -86,8 +86,13 @@ final class TransactionGrowthScenario extends GrowthScenario {
   }
 
   @Override
+  boolean measuresRestart() {
+    return true;
+  }
+
+  @Override
   List<TimedQuery> queries() {
-    return List.of(
+    return withUnrelatedQueries(
         TimedQuery.overAll(
             "all, in pages (REST)", () -> server.getPages(list(), 1_000, currentSize())),
         TimedQuery.lookup(

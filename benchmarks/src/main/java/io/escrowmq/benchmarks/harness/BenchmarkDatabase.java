@@ -11,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** A temporary database server that syncs each commit. */
@@ -30,7 +31,11 @@ public final class BenchmarkDatabase implements AutoCloseable {
   }
 
   public static BenchmarkDatabase postgres() {
-    DevPostgres server = DevPostgres.start();
+    return postgres(Map.of());
+  }
+
+  public static BenchmarkDatabase postgres(Map<String, String> settings) {
+    DevPostgres server = DevPostgres.start(settings);
     return new BenchmarkDatabase(true, server::url, server::close);
   }
 

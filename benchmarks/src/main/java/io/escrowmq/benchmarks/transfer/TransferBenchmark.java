@@ -20,7 +20,8 @@ public final class TransferBenchmark {
       """
       options of transfer:
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
-        --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain (default: all)
+        --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
+                             (the growth of the tables on PostgreSQL)
         --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-shared, half, half-jdbc and outbox-jdbc (the
                              broker's store is in the database); on request also enqueue on PostgreSQL
         --seconds N          measured time of each side in each part, in rounds of 2 s (default 8)
@@ -54,9 +55,13 @@ public final class TransferBenchmark {
           case "mysql" -> false;
           default -> throw new IllegalArgumentException("--database takes postgresql or mysql");
         };
+    String what = setup.option("what", "spread,hot,latency,drain");
     this.parts =
         BenchmarkSetup.chosen(
-            setup.options(), "what", List.of("spread", "hot", "latency", "drain"));
+            Map.of("what", what), "what", List.of("spread", "hot", "latency", "drain", "bytes"));
+    if (!postgres && parts.contains("bytes")) {
+      throw new IllegalArgumentException("--what bytes needs --database postgresql");
+    }
     String sides =
         setup.option(
             "side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc,outbox-jdbc");
@@ -108,6 +113,11 @@ public final class TransferBenchmark {
         "light load; the ratios are of p50",
         new TransferRounds(
             sides, database, full.paced(LIGHT_LOAD_PER_SECOND), 1, BankLedger.ACCOUNTS));
+    if (parts.contains("bytes")) {
+      for (RunningSide side : sides) {
+        TransferFootprint.print(setup, side);
+      }
+    }
     printRecount(sides);
   }
 

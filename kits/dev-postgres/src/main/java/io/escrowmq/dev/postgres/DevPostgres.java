@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
 /**
@@ -37,14 +38,20 @@ public final class DevPostgres implements AutoCloseable {
 
   /** Starts a server, which takes a few seconds, and longer the first time. */
   public static DevPostgres start() {
+    return start(Map.of());
+  }
+
+  /** Starts a server with further settings of PostgreSQL. */
+  public static DevPostgres start(Map<String, String> settings) {
+    EmbeddedPostgres.Builder builder =
+        EmbeddedPostgres.builder()
+            .setPGStartupWait(Duration.ofMinutes(1))
+            .setServerConfig("fsync", "on")
+            .setServerConfig("synchronous_commit", "on")
+            .setServerConfig("max_connections", "300");
+    settings.forEach(builder::setServerConfig);
     try {
-      return new DevPostgres(
-          EmbeddedPostgres.builder()
-              .setPGStartupWait(Duration.ofMinutes(1))
-              .setServerConfig("fsync", "on")
-              .setServerConfig("synchronous_commit", "on")
-              .setServerConfig("max_connections", "300")
-              .start());
+      return new DevPostgres(builder.start());
     } catch (IOException e) {
       throw new UncheckedIOException("the development PostgreSQL did not start", e);
     }
