@@ -31,6 +31,7 @@ import org.jdbi.v3.core.statement.StatementContext;
 record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implements Escrow {
 
   // Each "between" with equal bounds keeps its column in the order, which then only one index has.
+  // The comments in the queries name that index for MySQL and MariaDB, which execute them.
   private static final String GET =
       """
       select %s, hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id
@@ -46,42 +47,38 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implem
 
   private static final String DUE =
       """
-      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold
+      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold /*! force index (mq_hold_due) */
       where kind = :kind and wake_at_ms >= :fromMs and wake_at_ms < :beforeMs
       order by wake_at_ms, hold_id fetch first :limit rows only\
       """;
 
   private static final String DUE_AT =
       """
-      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold
+      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold /*! force index (mq_hold_due) */
       where kind = :kind and wake_at_ms between :afterMs and :afterMs and hold_id > :afterId
       order by wake_at_ms, hold_id fetch first :limit rows only\
       """;
 
   private static final String SCAN =
       """
-      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold
+      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold /*! force index (mq_hold_kind) */
       where kind between :kind and :kind and hold_id <above> :from
       order by kind, hold_id fetch first :limit rows only\
       """;
 
-  private static final String LAST_SCANNED =
-      """
-      select hold_id from mq_hold where kind between :kind and :kind and hold_id <above> :from
-      order by kind, hold_id offset :skipped rows fetch first 1 rows only\
-      """;
-
   private static final String WITH_KEY =
       """
-      select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, message_keys from mq_hold
-      where kind between :kind and :kind and hold_id <above> :from and hold_id <= :last
-        and message_keys like :pattern escape '!'
-      order by kind, hold_id\
+      select hold_id, kind, wake_at_ms, held_at_ms, queue_id,
+        case when message_keys like :pattern escape '!' then attributes end as attributes,
+        case when message_keys like :pattern escape '!' then message_keys end as message_keys
+      from mq_hold /*! force index (mq_hold_kind) */
+      where kind between :kind and :kind and hold_id <above> :from
+      order by kind, hold_id fetch first :limit rows only\
       """;
 
   private static final String DECIDED =
       """
-      select hold_id, state, queue_offset, position, decided_ms from mq_decision
+      select hold_id, state, queue_offset, position, decided_ms from mq_decision /*! force index (primary) */
       where decided_ms >= :sinceMs and hold_id <above> :from
       order by hold_id fetch first :limit rows only\
       """;
@@ -90,7 +87,6 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implem
       "select hold_id, size_bytes from mq_hold where <oneOf> order by hold_id";
 
   private static final HoldId FIRST = new HoldId(0, 0);
-  private static final HoldId LAST = new HoldId(-1, -1);
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
@@ -190,30 +186,29 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implem
   }
 
   /**
-   * Lets the database filter on the column {@code message_keys}, so that only possible matches are
-   * transferred.
+   * Lets the database filter on the column {@code message_keys}, so that only the keys of possible
+   * matches are transferred.
    */
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int maxScanned) {
-    Optional<HoldId> last =
-        readers.read(handle ->
-            page(handle, LAST_SCANNED, after)
-                .bind("kind", kind.code())
-                .bind("skipped", maxScanned - 1)
-                .mapTo(HoldId.class)
-                .findFirst());
-    List<Optional<HoldEntry>> found =
+    record Scanned(HoldId id, Optional<HoldEntry> match) {}
+    List<Scanned> scanned =
         readers.read(handle ->
             page(handle, WITH_KEY, after)
                 .bind("kind", kind.code())
-                .bind("last", last.orElse(LAST))
+                .bind("limit", maxScanned)
                 .bind("pattern", "%" + key.replaceAll("[!%_]", "!$0") + "%")
-                .map((row, _) ->
-                    List.of(row.getString("message_keys").split(" ")).contains(key)
-                        ? Optional.of(HoldRowMapper.entry(row, cache.queueHeadCache()))
-                        : Optional.<HoldEntry>empty())
+                .map((row, context) -> {
+                  String keys = row.getString("message_keys");
+                  boolean matches = keys != null && List.of(keys.split(" ")).contains(key);
+                  return new Scanned(
+                      HoldIdCodec.read(row, "hold_id"),
+                      matches ? Optional.of(entry(row, context)) : Optional.empty());
+                })
                 .list());
-    return new Matches(found.stream().flatMap(Optional::stream).toList(), last);
+    return new Matches(
+        scanned.stream().flatMap(it -> it.match().stream()).toList(),
+        scanned.size() < maxScanned ? Optional.empty() : Optional.of(scanned.getLast().id()));
   }
 
   @Override

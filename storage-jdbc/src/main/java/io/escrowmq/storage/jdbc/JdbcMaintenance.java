@@ -34,10 +34,13 @@ record JdbcMaintenance(
     implements Maintenance {
 
   private static final int PAGE = 256;
+  private static final int PAGE_BYTES = 16 << 20;
+  private static final String SIZES =
+      "select position, size_bytes from mq_message where position > ? order by position fetch first ? rows only";
   private static final String MESSAGES =
       "select "
           + MessageRowMapper.STAMPED
-          + " from mq_message m where m.position > ? order by m.position fetch first ? rows only";
+          + " from mq_message m /*! force index (mq_message_position) */ where m.position > ? order by m.position fetch first ? rows only";
 
   @Override
   public void retain() {
@@ -110,11 +113,24 @@ record JdbcMaintenance(
 
   private record ChecksumResult(long position, long bytes, boolean intact) {}
 
+  /** Returns how many messages fit into a page, because the driver keeps a result in memory. */
+  private int pageRows(long after) {
+    List<Integer> sizes =
+        readerPool.read(
+            handle -> handle.select(SIZES, after, PAGE).map((row, _) -> row.getInt(2)).list());
+    int rows = 0;
+    for (long bytes = 0; rows < sizes.size() && bytes < PAGE_BYTES; rows++) {
+      bytes += sizes.get(rows);
+    }
+    return Math.max(1, rows);
+  }
+
   private List<ChecksumResult> page(long after) {
+    int rows = pageRows(after);
     RowMapper<Message> stamped = MessageRowMapper.stamped(cache.queueHeadCache());
     return readerPool.read(handle ->
         handle
-            .select(MESSAGES, after, PAGE)
+            .select(MESSAGES, after, rows)
             .map((row, context) -> {
               // Use the column body_crc, which the engine computed itself. The checksum inside the
               // message comes from the sender, and may differ from Message.crcOf(body).

@@ -16,13 +16,13 @@ import java.util.Map;
 final class RetentionScanner {
   private static final String OLDEST =
       """
-      select queue_id, queue_offset, position, store_ms, size_bytes from mq_message
+      select queue_id, queue_offset, position, store_ms, size_bytes from mq_message /*! force index (mq_message_position) */
       where position >= ? and position <= ? order by position fetch first ? rows only\
       """;
 
   private static final String TRIMMED =
       """
-      select queue_id, queue_offset, position, store_ms, size_bytes from mq_message
+      select queue_id, queue_offset, position, store_ms, size_bytes from mq_message /*! force index (primary) */
       where queue_id = ? and queue_offset >= ? and queue_offset < ?
       order by queue_offset fetch first ? rows only\
       """;

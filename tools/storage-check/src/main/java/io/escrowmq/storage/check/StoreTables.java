@@ -208,6 +208,10 @@ final class StoreTables {
     views.stream()
         .filter(there::contains)
         .forEach(view -> session.execute("drop view if exists " + view));
+    // An engine that is killed during a retention run can leave detached partitions.
+    there.stream()
+        .filter(name -> name.matches("mq_expired_message_(key_)?b\\d+"))
+        .forEach(table -> session.execute("drop table if exists " + table));
     // Drop the version tables last: while they exist, a server that starts here does not create
     // tables, which this loop would then drop.
     Stream.concat(contents.stream(), VERSIONS.stream())

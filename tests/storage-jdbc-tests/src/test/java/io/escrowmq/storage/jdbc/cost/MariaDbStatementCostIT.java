@@ -9,8 +9,6 @@ final class MariaDbStatementCostIT extends StatementCostContract {
   @Override
   MeteredDatabase startDatabase() {
     DevMariaDb server = DevMariaDb.start(MeteredMySql.OPTIONS.toArray(String[]::new));
-    // MariaDB keeps no digests of prepared statements.
-    String url = server.url("cost") + "&useServerPrepStmts=false&useBulkStmts=false";
-    return new MeteredMySql("mariadb", url, server::close);
+    return new MeteredMySql("mariadb", server.url("cost"), server::close);
   }
 }

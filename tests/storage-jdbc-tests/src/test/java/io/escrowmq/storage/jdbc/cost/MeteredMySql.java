@@ -1,9 +1,11 @@
 package io.escrowmq.storage.jdbc.cost;
 
 import io.escrowmq.storage.jdbc.PostgresServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
@@ -13,6 +15,7 @@ final class MeteredMySql implements MeteredDatabase {
   static final List<String> OPTIONS =
       List.of(
           "--performance-schema=ON",
+          "--performance-schema-consumer-events-statements-current=ON",
           "--optimizer-switch=index_condition_pushdown=off",
           "--innodb-stats-auto-recalc=OFF",
           "--innodb-flush-log-at-trx-commit=2",
@@ -42,7 +45,8 @@ final class MeteredMySql implements MeteredDatabase {
   @Override
   public String newSchema() {
     execute("drop database if exists cost_0; drop database cost; create database cost");
-    return url;
+    // The summary by digest omits the statements that the server has prepared.
+    return url + "&useServerPrepStmts=false&useBulkStmts=false";
   }
 
   @Override
@@ -66,6 +70,13 @@ final class MeteredMySql implements MeteredDatabase {
 
   @Override
   public Map<String, Cost> takeCosts() {
+    // The database counts a statement only after it has sent the response.
+    String running =
+        "select count(*) from performance_schema.events_statements_current where end_event_id is null and current_schema like 'cost%' and sql_text is not null";
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> meter.select(running).mapTo(int.class).one() == 0);
     Map<String, Cost> costs =
         meter
             .select(

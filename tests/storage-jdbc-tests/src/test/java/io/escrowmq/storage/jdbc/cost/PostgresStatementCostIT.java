@@ -25,6 +25,14 @@ final class PostgresStatementCostIT extends StatementCostContract {
     HotRowCosts.check(database(), directory);
   }
 
+  /** Leaves the condition that is easiest for the planner to the campaigns. */
+  @Override
+  List<CostRun.Condition> conditions() {
+    return Boolean.getBoolean("escrowmq.campaign")
+        ? super.conditions()
+        : List.of(CostRun.Condition.STALE_STATISTICS, CostRun.Condition.SNAPSHOT);
+  }
+
   @Override
   List<String> coverageFaults(Workload workload, Set<String> executed) throws IOException {
     List<SourceStatement> statements = new ArrayList<>();

@@ -29,6 +29,10 @@ abstract class StatementCostContract {
 
   abstract MeteredDatabase startDatabase() throws IOException;
 
+  List<Condition> conditions() {
+    return List.of(Condition.values());
+  }
+
   /** Checks the statements that a workload has executed in its measured steps. */
   List<String> coverageFaults(Workload workload, Set<String> executed) throws IOException {
     return List.of();
@@ -56,7 +60,7 @@ abstract class StatementCostContract {
   private void check(Workload workload, Path directory) throws Exception {
     List<String> faults = new ArrayList<>();
     Set<String> executed = new HashSet<>();
-    for (Condition condition : Condition.values()) {
+    for (Condition condition : conditions()) {
       CostRun small = run(workload, condition, ROWS, directory);
       CostRun large = run(workload, condition, 10 * ROWS, directory);
       faults.addAll(large.growthSince(small));

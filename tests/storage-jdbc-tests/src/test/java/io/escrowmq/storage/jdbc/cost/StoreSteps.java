@@ -169,6 +169,7 @@ final class StoreSteps {
     assertThat(escrow.status(id(ids - 1)).state()).isEqualTo(HoldStatus.State.DISCARDED);
     assertThat(escrow.due(HoldKind.TRANSACTION, Optional.empty(), store.time().nowMs(), PAGE))
         .isEmpty();
+    assertThat(escrow.sizes().orElseThrow().of(List.of(id(ids - 1), id(0)))).isEmpty();
     assertThat(escrow.counts()).hasSizeLessThan(2);
   }
 
