@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,10 +114,15 @@ final class MultiMessageRows {
   /**
    * The register rows within one page of the table.
    *
+   * @param waiting all messages of each committed transaction
    * @param memberRows the number of rows of messages in the page
    * @param next the key after which the next page starts; empty on the last page
    */
-  record Page(Map<TxHandle, OrderingState> transactions, int memberRows, Optional<Bytes> next) {}
+  record Page(
+      Map<TxHandle, OrderingState> transactions,
+      Map<TxHandle, Map<Integer, Member>> waiting,
+      int memberRows,
+      Optional<Bytes> next) {}
 
   static Bytes registerKey(TxHandle transaction) {
     return TransactionStateMachine.rowKey(transaction.holdId());
@@ -174,8 +180,7 @@ final class MultiMessageRows {
                 Optional.of(registerKey(transaction)),
                 JointServices.MAX_MESSAGES + 1);
     for (TableRow row : rows) {
-      ByteBuffer key = ByteBuffer.wrap(row.key().toArray());
-      members.put(key.getInt(HoldId.BYTES), Member.decode(row.value()));
+      members.put(sequenceOf(row), Member.decode(row.value()));
     }
     return new Register(header.version(), header.ordering(), members);
   }
@@ -184,16 +189,37 @@ final class MultiMessageRows {
   Page scan(Optional<Bytes> after) {
     List<TableRow> rows = storage.tables().scan(TABLE, Bytes.EMPTY, after, PAGE_ROWS);
     Map<TxHandle, OrderingState> transactions = new LinkedHashMap<>();
+    Map<TxHandle, Map<Integer, Member>> waiting = new HashMap<>();
     for (TableRow row : rows) {
+      TxHandle transaction = transactionOf(row);
+      OrderingState state = transactions.get(transaction);
       if (row.key().size() == HoldId.BYTES) {
-        ByteBuffer key = ByteBuffer.wrap(row.key().toArray());
-        transactions.put(
-            new TxHandle(key.getLong(), key.getLong()), OrderingState.decode(row.value()));
+        transactions.put(transaction, OrderingState.decode(row.value()));
+      } else if (state != null && state.isCommitted()) {
+        waiting
+            .computeIfAbsent(transaction, _ -> new TreeMap<>())
+            .put(sequenceOf(row), Member.decode(row.value()));
       }
     }
-    return new Page(
-        transactions,
-        rows.size() - transactions.size(),
-        rows.size() < PAGE_ROWS ? Optional.empty() : Optional.of(rows.getLast().key()));
+    int memberRows = rows.size() - transactions.size();
+    if (rows.size() < PAGE_ROWS) {
+      return new Page(transactions, waiting, memberRows, Optional.empty());
+    }
+    // The messages of the last transaction may continue on the next page.
+    TxHandle last = transactionOf(rows.getLast());
+    OrderingState state = transactions.get(last);
+    if (state != null && state.isCommitted()) {
+      waiting.put(last, read(last).members());
+    }
+    return new Page(transactions, waiting, memberRows, Optional.of(rows.getLast().key()));
+  }
+
+  private static TxHandle transactionOf(TableRow row) {
+    ByteBuffer key = ByteBuffer.wrap(row.key().toArray());
+    return new TxHandle(key.getLong(), key.getLong());
+  }
+
+  private static int sequenceOf(TableRow member) {
+    return ByteBuffer.wrap(member.key().toArray()).getInt(HoldId.BYTES);
   }
 }

@@ -65,8 +65,7 @@ final class OrderedReleaser {
       MultiMessageRows.Page page = rows.scan(after);
       page.transactions()
           .forEach((handle, state) ->
-              order.update(
-                  handle, state, state.isCommitted() ? rows.read(handle).members() : Map.of()));
+              order.update(handle, state, page.waiting().getOrDefault(handle, Map.of())));
       memberRows += page.memberRows();
       after = page.next();
     } while (after.isPresent());

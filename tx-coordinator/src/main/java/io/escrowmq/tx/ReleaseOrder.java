@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -48,6 +47,12 @@ final class ReleaseOrder implements OrderingWaits {
 
   /** Contains every committed transaction that is first in all its queues, and possibly others. */
   private final NavigableSet<Entry> candidates = new TreeSet<>(BY_POSITION);
+
+  /** The committed transactions, oldest commit first. */
+  private final NavigableSet<Entry> committed =
+      new TreeSet<>(
+          Comparator.<Entry>comparingLong(entry -> entry.state().committedAtMs())
+              .thenComparing(BY_POSITION));
 
   private long lastPosition;
   private long size;
@@ -101,6 +106,9 @@ final class ReleaseOrder implements OrderingWaits {
             : List.of();
     Entry entry = new Entry(handle, state, messages);
     entries.put(handle, entry);
+    if (state.isCommitted()) {
+      committed.add(entry);
+    }
     state
         .keys()
         .forEach(key -> queues.computeIfAbsent(key, _ -> new TreeSet<>(BY_POSITION)).add(entry));
@@ -115,6 +123,7 @@ final class ReleaseOrder implements OrderingWaits {
       return;
     }
     size -= entry.size();
+    committed.remove(entry);
     candidates.remove(entry);
     for (long key : entry.state().keys()) {
       NavigableSet<Entry> queue = queue(key);
@@ -196,15 +205,10 @@ final class ReleaseOrder implements OrderingWaits {
   }
 
   /** Adds the gauges of the committed transactions that are not released yet. */
-  void addTo(Map<String, Long> statistics, long nowMs) {
-    LongSummaryStatistics commits =
-        snapshot().stream()
-            .map(Entry::state)
-            .filter(OrderingState::isCommitted)
-            .mapToLong(OrderingState::committedAtMs)
-            .summaryStatistics();
-    statistics.put("transactions-blocked", commits.getCount());
-    statistics.put("transactions-oldest-blocked-ms", Math.max(0, nowMs - commits.getMin()));
+  synchronized void addTo(Map<String, Long> statistics, long nowMs) {
+    long oldestMs = committed.isEmpty() ? nowMs : committed.first().state().committedAtMs();
+    statistics.put("transactions-blocked", (long) committed.size());
+    statistics.put("transactions-oldest-blocked-ms", Math.max(0, nowMs - oldestMs));
   }
 
   @Override

@@ -36,6 +36,23 @@ final class OrderedReleaserTest {
   }
 
   @Test
+  void aStartReadsWaitingCommitsByPagesThatSplitTransactions() {
+    TxHandle first = joint.ordered("first", "ann");
+    // Each transaction has three rows, so that a page of 1,000 ends within a transaction.
+    IntStream.range(100, 800)
+        .forEach(i -> joint.commit(joint.ordered("t" + i, "ann", "bob"), 0, 1));
+    store.tableReads.set(0);
+
+    scene.restart();
+
+    assertThat(store.tableReads).hasValueBetween(3, 20);
+    assertThat(scene.figure("transactions-blocked")).isEqualTo(700);
+    joint.rollback(first);
+    assertThat(joint.released()).hasSize(1_400).isSorted();
+    assertThat(scene.figure("transactions-blocked")).isZero();
+  }
+
+  @Test
   void aBatchIsBoundedByTheBytesOfItsMessages() {
     TxHandle first = joint.ordered("first", "ann");
     IntStream.range(0, 9).forEach(i -> joint.commit(joint.ordered("t" + i, "ann"), 0));

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -24,6 +26,7 @@ final class StoreInterceptor {
 
   volatile UnaryOperator<WriteBatch> rewrite = UnaryOperator.identity();
   volatile int heldBytes;
+  final AtomicInteger tableReads = new AtomicInteger();
   private volatile boolean stalled;
   private final List<Runnable> overdue = new CopyOnWriteArrayList<>();
 
@@ -54,6 +57,12 @@ final class StoreInterceptor {
         overdue.add(() -> outcome.complete(Scene.await(store.write(batch))));
         return CompletableFuture.failedFuture(
             StorageException.overdue("no answer", "Wait.", outcome));
+      }
+
+      @Override
+      public Tables tables() {
+        tableReads.incrementAndGet();
+        return store.tables();
       }
 
       @Override
