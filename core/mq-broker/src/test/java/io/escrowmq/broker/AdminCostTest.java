@@ -150,7 +150,9 @@ final class AdminCostTest {
           assertThat(groups().consuming("orders")).containsExactly("g");
           assertThat(groups().admin().statusesIn("orders")).hasSize(1);
         };
+    long first = costOf(queries);
     long alone = costOf(queries);
+    assertThat(alone).as("only the first status scans the POP leases").isLessThan(first);
 
     for (int i = 0; i < 20; i++) {
       fixture.topic("t" + i, 1);

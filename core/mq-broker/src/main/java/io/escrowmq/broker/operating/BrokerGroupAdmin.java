@@ -4,7 +4,6 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
-import io.escrowmq.broker.pop.PopSnapshot;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -177,6 +176,6 @@ final class BrokerGroupAdmin implements GroupAdmin {
         deliveries,
         registry.consumers(),
         pulls.locks(),
-        new PopSnapshot(storage.tables(), time, popGroups));
+        pulls.popping().snapshot(popGroups));
   }
 }

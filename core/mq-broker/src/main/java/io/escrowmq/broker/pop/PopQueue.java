@@ -2,7 +2,6 @@ package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -67,7 +66,7 @@ final class PopQueue {
       BrokerRuntime runtime,
       OffsetTable offsets,
       ReadChecks checks,
-      StartOffsets startOffsets,
+      PopStateLoader loader,
       DeliveryTracker deliveryTracker,
       PopWaiters waiters,
       PopCounters counters) {
@@ -81,14 +80,8 @@ final class PopQueue {
     this.deliveryTracker = deliveryTracker;
     this.waiters = waiters;
     this.counters = counters;
-    PopRows rows = new PopRows(group, queue);
     this.reader = reader;
-    PopStateWriter writer = new PopStateWriter(group, queue, rows, storage, offsets);
-    this.round =
-        new Round(
-            writer,
-            new PopStateLoader(
-                group, queue, rows, storage, runtime.time(), offsets, startOffsets, writer));
+    this.round = new Round(loader.writer(), loader);
     this.executor = new GroupCommitExecutor(runtime.workers(), round);
   }
 

@@ -5,14 +5,18 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +39,7 @@ final class PopQueues {
   private final RedeliveryService redelivery;
   private final PopWaiters waiters;
   private final PopCounters counters;
+  private final LeaseRowCache leaseRows;
   private final Map<Key, PopQueue> queues = new ConcurrentHashMap<>();
 
   PopQueues(
@@ -58,6 +63,7 @@ final class PopQueues {
     this.redelivery = redelivery;
     this.waiters = waiters;
     this.counters = counters;
+    this.leaseRows = new LeaseRowCache(() -> TableScan.all(storage.tables(), PopRows.LEASES));
   }
 
   PopQueue of(String group, QueueId queue) {
@@ -80,10 +86,21 @@ final class PopQueues {
                 runtime,
                 offsetTable,
                 checks,
-                startOffsets,
+                loader(group, queue),
                 deliveries,
                 waiters,
                 counters));
+  }
+
+  private PopStateLoader loader(String group, QueueId queue) {
+    PopRows rows = new PopRows(group, queue);
+    PopStateWriter writer = new PopStateWriter(group, queue, rows, storage, offsetTable, leaseRows);
+    return new PopStateLoader(
+        group, queue, rows, storage, runtime.time(), offsetTable, startOffsets, writer);
+  }
+
+  PopSnapshot snapshot(Optional<Collection<String>> groups) {
+    return new PopSnapshot(storage.tables(), leaseRows, runtime.time(), groups);
   }
 
   void onOffsetChanged(String group, QueueId queue, long offset) {
@@ -113,6 +130,7 @@ final class PopQueues {
       }
     });
     CompletableFuture.allOf(unloaded.toArray(CompletableFuture[]::new)).join();
-    StoreWrites.inChunks(storage, PopRows.deletionsOf(storage.tables(), group));
+    List<Mutation> deletions = PopRows.deletionsOf(storage.tables(), group);
+    leaseRows.write(deletions, () -> StoreWrites.inChunks(storage, deletions));
   }
 }

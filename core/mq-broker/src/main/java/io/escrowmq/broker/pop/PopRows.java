@@ -62,18 +62,17 @@ final class PopRows {
   /** Returns all leases, with their expiry converted to the monotonic clock. Reads the store. */
   List<MessageLease> leases(Tables tables, TimeSource time) {
     return TableScan.all(tables, LEASES, Bytes.utf8(leasePrefix)).stream()
-        .map(row -> leaseOf(row, time))
+        .map(row -> leaseOf(row.key().asUtf8(), row.value(), time))
         .toList();
   }
 
-  static MessageLease leaseOf(TableRow row, TimeSource time) {
-    String key = row.key().asUtf8();
+  static MessageLease leaseOf(String key, Bytes value, TimeSource time) {
     String digits = key.substring(key.lastIndexOf('@') + 1);
     LeaseId id =
         new LeaseId(
             HexFormat.fromHexDigitsToLong(digits, 0, 16),
             HexFormat.fromHexDigits(digits, 16, digits.length()));
-    return decode(id, row.value().toArray(), time);
+    return decode(id, value.toArray(), time);
   }
 
   static long cursorOf(TableRow row) {

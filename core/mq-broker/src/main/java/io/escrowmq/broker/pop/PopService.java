@@ -30,6 +30,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -151,6 +152,11 @@ public final class PopService implements PopServices, PopLeases {
 
   public void onOffsetsDeleted(String group) {
     queues.deleteGroup(group);
+  }
+
+  /** Returns the unacknowledged deliveries of some groups, or of all groups. Blocks. */
+  public PopSnapshot snapshot(Optional<Collection<String>> groups) {
+    return queues.snapshot(groups);
   }
 
   public void addTo(Map<String, Long> statistics) {

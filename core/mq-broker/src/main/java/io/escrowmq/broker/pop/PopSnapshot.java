@@ -33,18 +33,19 @@ public final class PopSnapshot {
   private final Map<String, Backlog> backlogs = new HashMap<>();
 
   /** Reads the state of some groups, or of all groups. Blocks. */
-  public PopSnapshot(Tables tables, TimeSource time, Optional<Collection<String>> groups) {
+  PopSnapshot(
+      Tables tables, LeaseRowCache leases, TimeSource time, Optional<Collection<String>> groups) {
     groups.ifPresentOrElse(
-        some -> some.forEach(group -> read(tables, time, Bytes.utf8(group + "@"))),
-        () -> read(tables, time, Bytes.EMPTY));
+        some -> some.forEach(group -> read(tables, leases, time, Bytes.utf8(group + "@"))),
+        () -> read(tables, leases, time, Bytes.EMPTY));
   }
 
-  private void read(Tables tables, TimeSource time, Bytes prefix) {
+  private void read(Tables tables, LeaseRowCache leases, TimeSource time, Bytes prefix) {
     Map<String, NavigableMap<Long, Unacknowledged>> leased = new HashMap<>();
-    for (TableRow row : TableScan.all(tables, PopRows.LEASES, prefix)) {
-      String key = row.key().asUtf8();
+    for (Map.Entry<Bytes, Bytes> row : leases.withPrefix(prefix)) {
+      String key = row.getKey().asUtf8();
       add(
-          PopRows.leaseOf(row, time),
+          PopRows.leaseOf(key, row.getValue(), time),
           time.steadyMs(),
           leased.computeIfAbsent(key.substring(0, key.lastIndexOf('@')), _ -> new TreeMap<>()));
     }

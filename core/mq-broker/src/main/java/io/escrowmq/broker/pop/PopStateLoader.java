@@ -39,6 +39,11 @@ final class PopStateLoader {
     this.writer = writer;
   }
 
+  /** Returns the writer of the loaded state. */
+  PopStateWriter writer() {
+    return writer;
+  }
+
   /** Creates the state for the group's first pop from the queue. */
   PopQueueState create(boolean fromEnd) {
     startOffsets.start(group, queue.topic(), fromEnd);

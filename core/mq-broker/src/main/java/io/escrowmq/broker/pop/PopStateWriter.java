@@ -35,18 +35,26 @@ final class PopStateWriter {
   private final PopRows rows;
   private final Storage storage;
   private final OffsetTable offsets;
+  private final LeaseRowCache leaseRows;
   private final List<Mutation> deadLetters = new ArrayList<>();
   private long deadLetterBytes;
   private long writtenCursor;
   private long writtenOffset;
   private boolean writeNow;
 
-  PopStateWriter(String group, QueueId queue, PopRows rows, Storage storage, OffsetTable offsets) {
+  PopStateWriter(
+      String group,
+      QueueId queue,
+      PopRows rows,
+      Storage storage,
+      OffsetTable offsets,
+      LeaseRowCache leaseRows) {
     this.offsets = offsets;
     this.group = group;
     this.queue = queue;
     this.rows = rows;
     this.storage = storage;
+    this.leaseRows = leaseRows;
   }
 
   /** Records the stored cursor and offset. A value of -1 means that the row does not exist. */
@@ -89,7 +97,8 @@ final class PopStateWriter {
   /** Writes all pending changes. Blocks. */
   void write(PopQueueState state, boolean requiresDurability) {
     long offset = state.committed();
-    var _ = StoreWrites.atomic(storage, batch(state, offset, requiresDurability));
+    WriteBatch batch = batch(state, offset, requiresDurability);
+    leaseRows.write(batch.mutations(), () -> StoreWrites.atomic(storage, batch));
     setWrittenPosition(state.cursor(), offset);
     clearPending();
   }
