@@ -2,6 +2,8 @@ package io.escrowmq.storage.jdbc.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.outbox.OutboxWorkload;
+import io.escrowmq.spring.internal.sending.InboxWorkload;
 import io.escrowmq.storage.jdbc.cost.CostRun.Condition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +57,16 @@ abstract class StatementCostContract {
   @Test
   void store(@TempDir Path directory) throws Exception {
     check(new StoreWorkload(), directory);
+  }
+
+  @Test
+  void outbox(@TempDir Path directory) throws Exception {
+    check(new OutboxWorkload(), directory);
+  }
+
+  @Test
+  void inbox(@TempDir Path directory) throws Exception {
+    check(new InboxWorkload(), directory);
   }
 
   private void check(Workload workload, Path directory) throws Exception {

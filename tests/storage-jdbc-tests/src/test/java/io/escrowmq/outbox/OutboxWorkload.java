@@ -1,0 +1,165 @@
+package io.escrowmq.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.storage.jdbc.cost.CostRun;
+import io.escrowmq.storage.jdbc.cost.NumberTable;
+import io.escrowmq.storage.jdbc.cost.Workload;
+import io.escrowmq.tables.DatabaseVendor;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Map;
+
+/** The statements of senders, the relay and operators on the outbox's tables. */
+public final class OutboxWorkload implements Workload {
+
+  private static final OutboxTable TABLE = OutboxTable.create();
+
+  @Override
+  public List<String> sources() {
+    return List.of("clients/escrowmq-outbox/src/main/java");
+  }
+
+  @Override
+  public Map<String, String> notExercised() {
+    return Map.of(
+        "OutboxTable: select database()",
+        "MySQL only",
+        "RelayConnection: select %s, @@global",
+        "MySQL only",
+        "RowStore: select state, min(id)",
+        "not for PostgreSQL");
+  }
+
+  @Override
+  public void run(CostRun run) throws Exception {
+    allowKnownGrowth(run);
+    try (TestDatabase database =
+        new TestDatabase(run.url(), DatabaseVendor.find(run.vendor()).orElseThrow())) {
+      Steps steps = new Steps(run, database);
+      steps.age();
+      steps.besideWaitingRows();
+      steps.release();
+      steps.amongDeletedRows();
+    }
+  }
+
+  private static void allowKnownGrowth(CostRun run) {
+    for (String step : List.of("reject", "release a key", "resend all")) {
+      run.allowGrowth(step, "end) from escrow_outbox", "a larger table is counted less often");
+      run.allowGrowth(step, "coalesce(?, message_id)", "one call lists the rows of 100 pages");
+    }
+    if (run.vendor().equals("postgresql")) {
+      String reason = "passes the deleted rows that no vacuum has removed yet";
+      run.allowGrowth("resend all", "select state from", reason);
+      for (String step : List.of("release a key", "resend all", "count among deleted rows")) {
+        run.allowGrowth(step, "first_rows", reason);
+      }
+      run.allowGrowth("take over", "where state like", reason);
+      run.allowGrowth("take over", "where (state, id)", reason);
+      if (run.condition() == CostRun.Condition.SNAPSHOT) {
+        run.allowGrowth("reject", "where (state, id)", reason);
+        run.allowGrowth("list", "select message_id", reason);
+      }
+    }
+  }
+
+  private static final class Steps {
+
+    private final CostRun run;
+    private final TestDatabase database;
+    private final FakeBrokers brokers = new FakeBrokers();
+    private final SteppedRelay relay;
+
+    /** A multiple of the page size, so that both runs have full pages. */
+    private final int rows;
+
+    Steps(CostRun run, TestDatabase database) {
+      this.run = run;
+      this.database = database;
+      this.relay = new SteppedRelay(database, brokers);
+      this.rows = run.rows() / 1_000 * RowStore.MAX_PAGE_ROWS;
+    }
+
+    private void insert(int count, String topic, String keyHash) {
+      run.execute(
+          "insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body) select n, concat('%s', n), '%s', %s, 0, 1, '', 'x' from %s"
+              .formatted(topic, topic, keyHash, NumberTable.upTo(run, count)));
+    }
+
+    void age() throws Exception {
+      insert(rows, "t", "n");
+      run.execute("delete from escrow_outbox");
+      run.tablesEmptied();
+      brokers.missingTopics.addAll(List.of("plain", "keyed"));
+      insert(rows, "plain", "n");
+      insert(rows + 1, "keyed", "0");
+      run.tablesFilled();
+      run.measureEachCall("reject", () -> relay.run(3_500));
+      assertThat(relay.admin.count().blockedRows()).isEqualTo(rows);
+    }
+
+    void besideWaitingRows() throws Exception {
+      run.measure("send beside waiting rows", this::send);
+      run.measure(
+          "list",
+          () -> {
+            // Twice, because MySQL records a statement only after its response.
+            for (int call = 0; call < 2; call++) {
+              assertThat(relay.admin.count().rejectedRows()).isEqualTo(rows + 1);
+              assertThat(relay.admin.rejected(10)).hasSize(10);
+            }
+          });
+    }
+
+    private void send() throws Exception {
+      int before = brokers.messages().size();
+      try (Connection connection = database.connect()) {
+        TABLE.send(connection, Outgoing.to("t", "x".repeat(9_000)));
+        TABLE.sendIfServed(
+            connection, Outgoing.to("t", "served"), TABLE.location(connection)::equals);
+        TABLE.sendIfServed(connection, Outgoing.to("t", "unserved"), _ -> false);
+      }
+      relay.machine.wake();
+      relay.run(300);
+      assertThat(brokers.messages().size()).isEqualTo(before + 2);
+    }
+
+    void release() throws Exception {
+      brokers.missingTopics.clear();
+      int before = brokers.messages().size();
+      run.measureEachCall(
+          "release a key",
+          () -> {
+            assertThat(relay.admin.resolve("keyed1", RowStates.DISCARD)).isOne();
+            relay.run(2_000);
+          });
+      run.measureEachCall(
+          "resend all",
+          () -> {
+            assertThat(relay.admin.resolve(null, RowStates.RESEND)).isEqualTo(rows);
+            relay.run(2_000);
+          });
+      assertThat(brokers.messages().size()).isEqualTo(before + 2 * rows);
+    }
+
+    void amongDeletedRows() throws Exception {
+      run.measure(
+          "poll among deleted rows",
+          () -> {
+            relay.run(3_000);
+            send();
+          });
+      run.measure("count among deleted rows", relay.admin::count);
+      run.measure(
+          "take over",
+          () -> {
+            relay.machine.resign();
+            brokers.names = List.of("a", "b");
+            relay.run(2_000);
+            send();
+          });
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.escrowmq.spring.internal.sending;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.inbox.Fence;
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.inbox.InboxRow;
+import io.escrowmq.inbox.PostgresFence;
+import io.escrowmq.journal.Journal;
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.storage.jdbc.cost.CostRun;
+import io.escrowmq.storage.jdbc.cost.NumberTable;
+import io.escrowmq.storage.jdbc.cost.Workload;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * The statements on the inbox, the saga fence and the journal, including those of {@link
+ * JournalTable}.
+ */
+public final class InboxWorkload implements Workload {
+
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final byte[] CONTENT = {1};
+
+  private final Inbox inbox = Inbox.create();
+  private final Fence fence = Fence.create();
+  private final Journal journal = Journal.create();
+
+  @Override
+  public List<String> sources() {
+    return List.of(
+        "clients/escrowmq-inbox/src/main/java",
+        "clients/escrowmq-spring/src/main/java/io/escrowmq/spring/internal/sending/JournalTable.java");
+  }
+
+  @Override
+  public Map<String, String> notExercised() {
+    return Map.of(
+        "InboxWriter: insert ignore",
+        "MySQL only",
+        "InboxWriter: select cast(",
+        "Oracle only",
+        "Journal: select ?, ? from dual",
+        "MySQL only",
+        "JournalTable: select ?, 'C' from dual",
+        "MySQL only",
+        "PostgresFence: insert into",
+        "measured, but recorded as two statements");
+  }
+
+  @Override
+  public void run(CostRun run) throws Exception {
+    run.execute(
+        TableSchema.DEFAULT.script(
+            DatabaseVendor.find(run.vendor()).orElseThrow(),
+            ApplicationTable.INBOX,
+            ApplicationTable.STEP,
+            ApplicationTable.JOURNAL));
+    fill(run, "a");
+    run.execute("delete from escrow_inbox; delete from escrow_step; delete from escrow_tx");
+    run.tablesEmptied();
+    fill(run, "b");
+    run.tablesFilled();
+    try (Connection connection = DriverManager.getConnection(run.url())) {
+      DataSource source = new SingleConnectionDataSource(connection, true);
+      connection.setAutoCommit(false);
+      run.measure("receive", () -> receive(connection));
+      run.measure("saga step", () -> step(connection));
+      run.allowGrowth(
+          "journal", "min(tx_id) from escrow_tx where state", "no library calls isEmpty");
+      run.measure("journal", () -> journal(connection, source));
+      run.measure("starter's journal", () -> startersJournal(run, connection, source));
+      run.measure(
+          "clean recent rows",
+          () -> assertThat(inbox.clean(source, "g0", DAY, DAY.plus(DAY))).isZero());
+      run.measureEachCall(
+          "clean a group", () -> assertThat(inbox.clean(source, "g0", DAY)).isEqualTo(run.rows()));
+      run.measureEachCall(
+          "clean all",
+          () -> {
+            assertThat(inbox.clean(source, DAY)).isEqualTo(run.rows());
+            assertThat(fence.clean(source, DAY)).isEqualTo(2 * run.rows());
+          });
+    }
+  }
+
+  /** Inserts 2 N rows, so that the smaller tables also need several batches. */
+  private static void fill(CostRun run, String prefix) {
+    run.execute(
+        """
+        insert into escrow_inbox select concat('g', mod(n, 2)), md5(concat('%1$s', n)), n, null from %2$s;
+        insert into escrow_step select md5(concat('%1$s', n)), 'CLOSED', 'null', n from %2$s;
+        insert into escrow_tx (tx_id, state) select concat('%1$s', 1000000 + n), 'C' from %2$s
+        """
+            .formatted(prefix, NumberTable.upTo(run, 2 * run.rows())));
+  }
+
+  private void receive(Connection connection) throws SQLException {
+    assertThat(inbox.once(connection, "g0", "new", CONTENT, _ -> {})).isTrue();
+    connection.commit();
+    assertThat(inbox.once(connection, "g0", "new", CONTENT, _ -> {})).isFalse();
+    inbox.insertEach(connection, "g0", Map.of("new", CONTENT, "next", CONTENT));
+    InboxRow row = inbox.insert(connection, "g0", "verified", CONTENT).orElseThrow();
+    connection.commit();
+    row.verify(connection);
+    assertThatThrownBy(() ->
+            inbox.once(
+                connection,
+                "g0",
+                "failed",
+                CONTENT,
+                _ -> {
+                  throw new IllegalStateException("declined");
+                }))
+        .hasMessage("declined");
+    connection.rollback();
+  }
+
+  private void step(Connection connection) throws Exception {
+    Fence.Row closed = new Fence.Row(Fence.State.CLOSED, "null");
+    fence.databaseId(connection, "id");
+    fence.write(connection, "step", fence.lock(connection, "step"));
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      fence.apply(connection, "step", fence.lock(connection, "step"), attempt, () -> closed);
+      connection.commit();
+    }
+    PostgresFence postgres = PostgresFence.ifSupported(connection).orElse(null);
+    if (postgres != null) {
+      postgres.awaitClaim(connection, "claimed");
+      postgres.insertAndCommit(
+          connection, "claimed", postgres.claim(connection, "claimed").orElseThrow(), closed);
+    }
+  }
+
+  private void journal(Connection connection, DataSource source) throws SQLException {
+    journal.committing(connection, "committed", _ -> {});
+    connection.setAutoCommit(true);
+    assertThat(journal.hasCommitted(source, "committed")).contains(true);
+    assertThat(journal.hasCommitted(source, "absent")).contains(false);
+    assertThat(journal.hasName(source, journal.name(source))).isTrue();
+    assertThat(journal.isEmpty(source)).isFalse();
+    journal.forget(source, List.of("committed"));
+  }
+
+  private static void startersJournal(CostRun run, Connection connection, DataSource source)
+      throws SQLException {
+    JournalTable table = new JournalTable(new BusinessDatabase(source), connection);
+    String name = table.addName();
+    assertThat(table.names()).contains(name);
+    table.insert("key", table.location());
+    assertThat(table.existing(List.of("key", "other"))).containsExactly("key");
+    if (run.vendor().equals("postgresql")) {
+      table.existingByInsert(List.of("key"));
+    }
+    table.delete(table.keysBetween("b", "c", 20));
+    assertThat(table.existing(List.of("b1000001"))).isEmpty();
+  }
+}
