@@ -51,6 +51,9 @@ public final class StoreOwnershipGuard {
    */
   private long triedEpoch = GroupLog.NO_OWNER;
 
+  /** The number of the row of that attempt. */
+  private long triedGroup;
+
   /** The number of the last group commit of this server's previous session. */
   private long ownGroup;
 
@@ -179,12 +182,20 @@ public final class StoreOwnershipGuard {
    * lost this server's non-durable commits.
    */
   private boolean isOfAnotherServer(Newest newest) {
-    return newest.epoch() > triedEpoch || (newest.epoch() < ownEpoch && newest.number() > ownGroup);
+    if (newest.epoch() > triedEpoch) {
+      return true;
+    }
+    if (newest.epoch() > ownEpoch) {
+      // Another server can get the epoch of a failed attempt. An attempt adds at most one row.
+      return triedGroup - newest.number() != triedEpoch - newest.epoch();
+    }
+    return newest.epoch() < ownEpoch && newest.number() > ownGroup;
   }
 
   /** Records that a session is about to commit its first row. */
-  void beforeFirstCommit(long epoch) {
+  void beforeFirstCommit(long epoch, long group) {
     triedEpoch = epoch;
+    triedGroup = group;
   }
 
   /** Records that the session has committed its first row. */

@@ -125,7 +125,7 @@ public final class WriterSession {
         groups.add(ownership.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
       }
       ownership.connectionFactory().primary().verifyCommit(handle.getConnection());
-      ownership.beforeFirstCommit(newest.nextEpoch());
+      ownership.beforeFirstCommit(newest.nextEpoch(), counters.lastGroup);
       // Commit in a separate request, so that a conflict with a competing server stays retriable.
       handle.getConnection().commit();
       ownership.connectionFactory().primary().verifyCommit(handle.getConnection());

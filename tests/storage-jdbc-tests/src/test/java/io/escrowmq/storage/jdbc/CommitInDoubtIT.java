@@ -2,6 +2,7 @@ package io.escrowmq.storage.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
@@ -147,6 +148,36 @@ class CommitInDoubtIT {
       assertThat(applied.get(90, TimeUnit.SECONDS)).isEqualTo(committed);
       assertThat(apply(storage, hold(id, "half")))
           .isEqualTo(committed ? Outcome.Result.ALREADY_HELD : Outcome.Result.APPLIED);
+    }
+  }
+
+  /** The other server gets the epoch that the failed attempts to reconnect have asked for. */
+  @Test
+  void theCommitOfAnotherServerIsNotTakenForTheLostOne() throws Exception {
+    String url = PostgresServer.preparedUrlFor(directory);
+    int serverPort = URI.create(url.substring("jdbc:".length())).getPort();
+    try (CuttingProxy proxy = new CuttingProxy(serverPort);
+        Storage storage = open(url.replace(":" + serverPort + "/", ":" + proxy.port() + "/"))) {
+      for (int i = 0; i < 1_000; i++) {
+        proxy.cut(Cut.BEFORE_THE_SERVER_SEES_IT);
+      }
+      HoldId id = new HoldId(1, 7);
+      CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+      var _ =
+          Receipts.whenSettled(
+              storage.write(WriteBatch.of(hold(id, "half"))),
+              (receipt, _) -> acknowledged.complete(receipt != null));
+      await().atMost(90, TimeUnit.SECONDS).until(() -> proxy.cuts() >= 2);
+      proxy.refuseConnections(true);
+      try (Storage other = open(url)) {
+        write(other, "of the other server", null);
+        assertThat(other.escrow().get(id)).isEmpty();
+      }
+      proxy.cancelCuts();
+      proxy.refuseConnections(false);
+
+      assertThat(acknowledged.get(90, TimeUnit.SECONDS)).isFalse();
+      assertThat(storage.maintenance().health().reason()).contains("not written by this server");
     }
   }
 

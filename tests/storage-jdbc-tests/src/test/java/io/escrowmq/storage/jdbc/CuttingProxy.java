@@ -58,6 +58,11 @@ final class CuttingProxy implements AutoCloseable {
     next.add(cut);
   }
 
+  /** Discards the requested cuts that have not happened yet. */
+  void cancelCuts() {
+    next.clear();
+  }
+
   /** Sets whether new connections are closed at once. */
   void refuseConnections(boolean refuse) {
     refusing = refuse;
