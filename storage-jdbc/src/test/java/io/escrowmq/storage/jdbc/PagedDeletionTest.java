@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -21,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,39 @@ final class PagedDeletionTest {
                   "select max(a.visible_bytes - b.visible_bytes) from mq_group a join mq_group b on b.group_no = a.group_no + 1"))
           .isBetween(20_000L, 25_000L);
     }
+  }
+
+  /** An endless run would never get to the expired decisions, or to later trims. */
+  @Test
+  void aRunEndsAlthoughSendsKeepExceedingTheSizeLimit() {
+    StorageSettings settings =
+        store.settings.withRetention(new RetentionPolicy(Duration.ofDays(1), 1));
+    try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system());
+        var _ = storage.maintenance().readBy(new ConcurrentSender(storage))) {
+      append(storage, ORDERS, 5);
+
+      storage.maintenance().retain();
+
+      assertThat(storage.log().bounds(ORDERS)).isEqualTo(new QueueBounds(5, 6));
+    }
+  }
+
+  /** Sends a message during each deletion, until the queue has had 50. */
+  private record ConcurrentSender(Storage storage) implements QueueReaders {
+    @Override
+    public void beforeDeletion(Map<QueueId, Long> deletedBelow) {
+      if (storage.log().bounds(ORDERS).max() < 50) {
+        append(storage, ORDERS, 1);
+      }
+    }
+
+    @Override
+    public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+      return Map.of();
+    }
+
+    @Override
+    public void forgotten(Map<QueueId, QueueBounds> messages) {}
   }
 
   @Test

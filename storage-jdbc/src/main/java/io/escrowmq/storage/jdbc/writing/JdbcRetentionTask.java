@@ -103,7 +103,8 @@ public final class JdbcRetentionTask {
     }
     dropDetached();
     more = true;
-    while (more) {
+    // The search comes first, because it also advances the scanner past the last deleted page.
+    while (!expired(cutoffs, 1).isEmpty() && more) {
       more = deleteExpiredPage(cutoffs);
     }
     queueReaders.forgotten(retentionDeleter.takeDeletedRanges());
@@ -135,11 +136,11 @@ public final class JdbcRetentionTask {
     delete(page);
   }
 
-  /** Deletes one page of expired messages, and returns true if there may be more. */
+  /**
+   * Deletes one page of expired messages, and returns true if the page was full. A shorter page
+   * ends the run, which concurrent sends would otherwise prolong forever at the size limit.
+   */
   private boolean deleteExpiredPage(RetentionDeleter.RetentionCutoffs cutoffs) {
-    if (expired(cutoffs, 1).isEmpty()) {
-      return false;
-    }
     List<Candidate> expired = expired(cutoffs, RetentionDeleter.PAGE);
     Map<Integer, Long> permitted = deletableBelow(RetentionDeleter.endOffsets(expired));
     List<Candidate> page =
@@ -147,7 +148,7 @@ public final class JdbcRetentionTask {
             .takeWhile(it -> it.offset() < permitted.getOrDefault(it.queueId(), 0L))
             .toList();
     delete(page);
-    return !page.isEmpty() && page.size() == expired.size();
+    return page.size() == RetentionDeleter.PAGE;
   }
 
   /** Returns the oldest messages that are too old, or that exceed the size limit. */
