@@ -4,6 +4,7 @@ import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,10 @@ public final class DatabasePassword {
   public synchronized String current() {
     if (file != null) {
       try {
+        // A second read of a named pipe or a terminal would block.
+        if (!lastRead.isEmpty() && Files.exists(file) && !Files.isRegularFile(file)) {
+          return lastRead;
+        }
         String line = TextFileReader.firstLine(file);
         if (line.isEmpty()) {
           throw new IOException("the file is empty");

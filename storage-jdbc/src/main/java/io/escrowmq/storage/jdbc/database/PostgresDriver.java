@@ -51,11 +51,14 @@ record PostgresDriver() implements DatabaseDriver {
     return properties;
   }
 
-  /** Returns one URL per host, because the JDBC driver reports only the last host's failure. */
+  /**
+   * Returns one URL per host, because the JDBC driver reports only the last host's failure. Hosts
+   * that the driver is asked to balance stay in one URL.
+   */
   @Override
   public List<String> hosts(JdbcUrl url) {
     Matcher parts = HOSTS.matcher(url.text());
-    return parts.matches()
+    return parts.matches() && !Boolean.parseBoolean(url.parameters().get("loadBalanceHosts"))
         ? Stream.of(parts.group(2).split(",", -1))
             .map(host -> parts.group(1) + host + parts.group(3))
             .toList()

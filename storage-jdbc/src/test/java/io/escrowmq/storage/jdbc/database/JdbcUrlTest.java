@@ -23,6 +23,15 @@ class JdbcUrlTest {
 
   @TempDir private Path directory;
 
+  @Test
+  void theDriverGetsAllHostsIfTheUrlAsksItToBalanceThem() {
+    String url = "jdbc:postgresql://db1,db2/bank";
+    PostgresDriver driver = new PostgresDriver();
+
+    assertThat(driver.hosts(JdbcUrl.of(url))).hasSize(2);
+    assertThat(driver.hosts(JdbcUrl.of(url + "?loadBalanceHosts=true"))).containsExactly(url);
+  }
+
   /** None of these databases exists. The password is {@code s3cret}, or has {@code t0p} in it. */
   @ParameterizedTest
   @ValueSource(
