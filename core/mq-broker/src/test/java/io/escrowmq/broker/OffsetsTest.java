@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +91,7 @@ final class OffsetsTest {
 
   @Test
   void theFormerOwnerOfAQueueDoesNotUndoTheProgressOfTheNewOwner() {
+    send(540);
     join("new");
     pullWithOffset("new", 529);
 
@@ -104,6 +106,7 @@ final class OffsetsTest {
 
   @Test
   void aPushConsumersThreadsDoNotUndoEachOthersCommits() {
+    send(540);
     join("only");
     pullWithOffset("only", 520);
     pullWithOffset("only", 529);
@@ -117,8 +120,10 @@ final class OffsetsTest {
 
   @Test
   void seeksAndToolsMoveAnOffsetBack() {
-    commit("not a push consumer", 600);
+    send(600);
+    pullWithOffset("not a push consumer", 600);
     join("only");
+    pullWithOffset("only", 529);
     commit("only", 529);
     assertThat(committed()).isEqualTo(529);
     commit("only", 100);
@@ -126,6 +131,40 @@ final class OffsetsTest {
     fixture.broker.offsets().commit("readers", QUEUE, 50);
     commit("other", 60);
     assertThat(committed()).isEqualTo(60);
+  }
+
+  @Test
+  void theOwnerOverwritesAFormerOwnersOffsetFromBeforeARestore() {
+    send(10);
+    join("former");
+    join("owner");
+    pullWithOffset("owner", 3);
+    pullWithOffset("former", 100);
+    commit("former", 100);
+
+    commit("owner", 4);
+    assertThat(committed()).isEqualTo(4);
+  }
+
+  @Test
+  void theOwnerOverwritesAFormerOwnersOffsetFromBeforeAReset() {
+    send(10);
+    join("former");
+    join("owner");
+    pullWithOffset("former", 10);
+    fixture.broker.operations().groups().progress().move("readers", Map.of(QUEUE, 0L));
+    pullWithOffset("owner", 0);
+    commit("owner", 1);
+    commit("former", 10);
+
+    commit("owner", 2);
+    assertThat(committed()).isEqualTo(2);
+  }
+
+  private void send(int messages) {
+    for (int i = 0; i < messages; i++) {
+      fixture.send("orders", "m" + i);
+    }
   }
 
   private void join(String clientId) {
@@ -158,7 +197,7 @@ final class OffsetsTest {
                     clientId,
                     "readers",
                     QUEUE,
-                    0,
+                    Math.max(0, offset),
                     32,
                     Integer.MAX_VALUE,
                     OptionalLong.of(offset),

@@ -8,6 +8,7 @@ import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Map;
 import java.util.Set;
@@ -91,6 +92,10 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   public void resumed(String group) {
     pulls.wake(group);
     pops.wake(group);
+  }
+
+  void served(PullRequest pull, long nextOffset) {
+    staleCommits.served(pull, nextOffset);
   }
 
   void expire() {

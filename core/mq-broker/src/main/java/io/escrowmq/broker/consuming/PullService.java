@@ -403,9 +403,11 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         return null;
       }
       if (batch.messages().isEmpty()) {
+        changes.served(pull.request, offset);
         return bounds;
       }
       FilterResult filterResult = applyFilter(pull, batch.messages(), stopNanos);
+      changes.served(pull.request, filterResult.nextOffset());
       fences.served(pull.request, filterResult.nextOffset());
       rewindGuard.served(
           pull.request.consumerGroup(), pull.request.queue(), filterResult.nextOffset());

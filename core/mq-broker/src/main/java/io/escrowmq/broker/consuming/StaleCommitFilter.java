@@ -3,7 +3,10 @@ package io.escrowmq.broker.consuming;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.spi.protocol.Heartbeat.ConsumeType;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,11 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * commits its last offset until it rebalances, which is common after a restart of the broker. And
  * one client commits from two threads, in pulls and in requests, which can overtake each other.
  * Each thread's offsets ascend, so an offset below the same thread's previous one is a seek.
- * Thread-safe if the commits of one queue do not overlap; never blocks.
+ *
+ * <p>Only an offset that its client has reached by pulling counts as progress. Any other offset may
+ * date from before a restore or a reset, and would skip messages if the queue's owner could not
+ * overwrite it. Thread-safe if the commits of one queue do not overlap; never blocks.
  */
 final class StaleCommitFilter {
 
   private record GroupQueue(String group, QueueId queue) {}
+
+  private record Reader(String group, QueueId queue, String clientId) {}
 
   /** The client that committed the current offset, and its last commit of each kind. */
   private record Progress(String clientId, long inPull, long inRequest) {
@@ -43,9 +51,16 @@ final class StaleCommitFilter {
 
   private final ConsumerGroups consumers;
   private final Map<GroupQueue, Progress> progress = new ConcurrentHashMap<>();
+  private final Map<Reader, Long> servedUntil = new ConcurrentHashMap<>();
 
   StaleCommitFilter(ConsumerGroups consumers) {
     this.consumers = consumers;
+  }
+
+  /** Records that a pull has read its queue up to the offset. */
+  void served(PullRequest pull, long nextOffset) {
+    servedUntil.merge(
+        new Reader(pull.consumerGroup(), pull.queue(), pull.clientId()), nextOffset, Math::max);
   }
 
   /** Returns whether the commit takes effect, and records the commit if so. */
@@ -59,6 +74,8 @@ final class StaleCommitFilter {
     boolean stale =
         offset < last.current()
             && !last.isSeek(source, offset)
+            && last.current()
+                <= servedUntil.getOrDefault(new Reader(group, queue, last.clientId()), 0L)
             && isMember(group, last.clientId(), ConsumeType.PASSIVELY)
             && !isMember(group, source.clientId(), ConsumeType.ACTIVELY);
     if (!stale) {
@@ -70,11 +87,17 @@ final class StaleCommitFilter {
   /** Forgets a group's progress after a reset or a deletion of its offsets. */
   void remove(String group) {
     progress.keySet().removeIf(key -> key.group().equals(group));
+    servedUntil.keySet().removeIf(reader -> reader.group().equals(group));
   }
 
-  /** Forgets the groups without members. */
+  /** Forgets the groups without members, and the clients that have left. */
   void expire() {
     progress.keySet().removeIf(key -> !consumers.online(key.group()));
+    Map<String, List<String>> members = new HashMap<>();
+    servedUntil
+        .keySet()
+        .removeIf(
+            it -> !members.computeIfAbsent(it.group(), consumers::members).contains(it.clientId()));
   }
 
   private boolean isMember(String group, String clientId, ConsumeType type) {
