@@ -258,8 +258,9 @@ public final class HoldsView {
       delete(changed.id(), changed.before(), viewWriteBatch);
       put(changed.id(), changed.after(), viewWriteBatch);
     }
-    count(changed.before(), -1);
+    // In this order, a concurrent reader of the counts never misses the hold.
     count(changed.after(), 1);
+    count(changed.before(), -1);
   }
 
   /**
