@@ -3,7 +3,6 @@ package io.escrowmq.tx;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.requests.TxHandle;
@@ -13,9 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * Deletes the rows of messages that were never held, because a delayed message of a forgotten
- * transaction had their hold id. A decision would release or discard that other message. Only a
- * server or an engine without {@link Mutation.Require#unused} can leave such a row, and it never
- * acknowledged the message. Blocks.
+ * transaction had their hold id. A decision would release or discard that other message, and a
+ * repeated addition would be acknowledged without a hold. Only a server or an engine without {@link
+ * Mutation.Require#unused} can leave such a row, and it never acknowledged the message. Blocks.
  */
 final class MemberRowRepair {
 
@@ -58,7 +57,7 @@ final class MemberRowRepair {
     rows.read(transaction)
         .members()
         .forEach((sequence, member) -> {
-          if (isForeign(handleGenerator.member(transaction, sequence, member.generation()))) {
+          if (!isMember(handleGenerator.member(transaction, sequence, member.generation()))) {
             var _ =
                 GuardedStages.await(
                     storage.write(
@@ -67,11 +66,11 @@ final class MemberRowRepair {
         });
   }
 
-  private boolean isForeign(HoldId id) {
+  private boolean isMember(HoldId id) {
     return storage
         .escrow()
         .get(id)
-        .map(held -> held.entry().kind() != HoldKind.MEMBER)
-        .orElseGet(() -> storage.escrow().status(id).state() == HoldStatus.State.RELEASED);
+        .filter(held -> held.entry().kind() == HoldKind.MEMBER)
+        .isPresent();
   }
 }

@@ -14,7 +14,6 @@ import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
-import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -67,9 +66,9 @@ public final class MultiMessageCoordinator {
   private final UndecidedKeyScanner keyScanner;
 
   /**
-   * The ordered transactions whose decision failed on an engine that reports no {@link
-   * LateOutcome}, but may have been applied. A decided transaction gets no check-back, so it would
-   * block its keys unless it is read again.
+   * The ordered transactions whose decision failed, but may have been applied; even an overdue
+   * write can end without a receipt. A decided transaction gets no check-back, so it would block
+   * its keys unless it is read again.
    */
   private final Set<TxHandle> inDoubt = ConcurrentHashMap.newKeySet();
 
@@ -177,7 +176,7 @@ public final class MultiMessageCoordinator {
   }
 
   private void markIfInDoubt(TxHandle handle, @Nullable Throwable failure) {
-    if (failure != null && LateOutcome.of(failure).isEmpty() && releaser.order().contains(handle)) {
+    if (failure != null && releaser.order().contains(handle)) {
       inDoubt.add(handle);
     }
   }

@@ -36,6 +36,16 @@ final class OrderedReleaserTest {
   }
 
   @Test
+  void aLateDecisionWithoutAReceiptFreesItsKeys() {
+    TxHandle first = joint.ordered("first", "ann");
+    joint.commit(joint.ordered("second", "ann"), 0);
+    store.losesLateReceipts = true;
+    store.missDeadline(() -> joint.commit(first, 0));
+    store.commitOverdue();
+    assertThat(joint.released()).containsExactly("first/0", "second/0");
+  }
+
+  @Test
   void aStartReadsWaitingCommitsByPagesThatSplitTransactions() {
     TxHandle first = joint.ordered("first", "ann");
     // Each transaction has three rows, so that a page of 1,000 ends within a transaction.

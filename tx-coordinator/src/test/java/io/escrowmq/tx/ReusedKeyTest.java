@@ -101,6 +101,25 @@ final class ReusedKeyTest {
         .isEqualTo(decision == Decision.COMMIT ? List.of("reused/0") : List.of());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeftRowAcknowledgesNothingAfterTheOtherMessageIsGone(boolean remembered) {
+    HoldId first =
+        scene.storage().escrow().scan(HoldKind.MEMBER, Optional.empty(), 1).getFirst().id();
+    Bytes row = new MultiMessageRows(scene.storage()).read(transaction).members().get(0).encode();
+    int sequence = remembered ? 0 : 2;
+    Mutation leaveRow =
+        remembered
+            ? new Mutation.Discard(first)
+            : new Mutation.Put(
+                MultiMessageRows.TABLE, MultiMessageRows.memberKey(transaction, sequence), row);
+    Scene.await(scene.storage().write(WriteBatch.of(leaveRow)));
+    scene.restart();
+    add(sequence);
+    joint.commit(transaction, sequence);
+    assertThat(joint.released()).containsExactly("reused/" + sequence);
+  }
+
   @Test
   void onlyALaterGenerationHasANewRowFormat() {
     var member = new MultiMessageRows.Member(new QueueId("t", 3), 5, Bytes.wrap(new byte[16]), 0);

@@ -26,6 +26,7 @@ final class StoreInterceptor {
 
   volatile UnaryOperator<WriteBatch> rewrite = UnaryOperator.identity();
   volatile int heldBytes;
+  volatile boolean losesLateReceipts;
   final AtomicInteger tableReads = new AtomicInteger();
   private volatile boolean stalled;
   private final List<Runnable> overdue = new CopyOnWriteArrayList<>();
@@ -54,7 +55,14 @@ final class StoreInterceptor {
           return GuardedStages.guarded(() -> store.write(rewrite.apply(batch)));
         }
         CompletableFuture<WriteReceipt> outcome = new CompletableFuture<>();
-        overdue.add(() -> outcome.complete(Scene.await(store.write(batch))));
+        overdue.add(() -> {
+          WriteReceipt receipt = Scene.await(store.write(batch));
+          if (losesLateReceipts) {
+            outcome.completeExceptionally(StorageException.retriable("outcome unknown", "Wait."));
+          } else {
+            outcome.complete(receipt);
+          }
+        });
         return CompletableFuture.failedFuture(
             StorageException.overdue("no answer", "Wait.", outcome));
       }
