@@ -66,6 +66,17 @@ final class DelayWindow {
     }
   }
 
+  /**
+   * Rewinds to the store's earliest hold before the given time, by which all known holds must have
+   * been released. The scan misses holds if it reads a table that a restore has not filled yet.
+   */
+  void rewindToMissed(long beforeMs) {
+    storage
+        .escrow()
+        .due(HoldKind.DELAY, Optional.empty(), beforeMs, 1)
+        .forEach(missed -> rewindTo(missed.wakeAtMs()));
+  }
+
   /** Reads at most one page of each scan. */
   void read(long horizonMs) {
     scan.nextPage(storage.escrow(), horizonMs).forEach(this::add);

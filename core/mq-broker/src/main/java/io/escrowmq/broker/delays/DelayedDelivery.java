@@ -32,6 +32,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private static final long HORIZON_MS = 30_000;
 
   private static final long HORIZON_STEP_MS = 2_000;
+  private static final long MISSED_CHECK_INTERVAL_MS = 60_000;
 
   private final Storage storage;
   private final BrokerRuntime runtime;
@@ -44,6 +45,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private volatile long loaded;
   private volatile long failing;
   private volatile boolean closed;
+  private long missedCheckAtMs = Long.MIN_VALUE;
   private boolean running;
   private long timerAtMs = Long.MAX_VALUE;
   private Registration timer = () -> {};
@@ -149,7 +151,15 @@ public final class DelayedDelivery implements AutoCloseable {
     if (before > 0 && failing == 0) {
       LOG.info("delivery of delayed messages has resumed");
     }
-    return attempted || window.hasUnread(horizonMs);
+    if (attempted || window.hasUnread(horizonMs)) {
+      return true;
+    }
+    long steadyMs = runtime.time().steadyMs();
+    if (failing == 0 && steadyMs >= missedCheckAtMs) {
+      missedCheckAtMs = steadyMs + MISSED_CHECK_INTERVAL_MS;
+      window.rewindToMissed(nowMs - HORIZON_STEP_MS);
+    }
+    return window.hasUnread(horizonMs);
   }
 
   private long nextAdvanceMs() {

@@ -128,6 +128,15 @@ final class DelayedDeliveryTest {
   }
 
   @Test
+  void holdsThatARestoreReturnsBehindTheScanAreDelivered() {
+    start(store, 100);
+    pass(40);
+    List<Hold> restored = holds("orders", 3, 1, 1);
+    pass(90);
+    assertThat(store.released("orders")).isEqualTo(restored);
+  }
+
+  @Test
   void aBatchIsBoundedByTheBytesOfItsMessages() {
     List<Hold> statements = holds("statements", 300, 0, 100_000);
     start(store, 1_000);
