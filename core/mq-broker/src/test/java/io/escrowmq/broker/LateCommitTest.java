@@ -12,8 +12,10 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.engine.Receipts;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,22 @@ final class LateCommitTest {
     commitLate(() -> member.pop(1, 60_000));
     assertThat(fixture.broker.topics().configured("%RETRY%g")).isPresent();
     commitLate(() -> fixture.broker.operations().groups().delete("g", false));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> fixture.broker.topics().configured("%RETRY%g").isEmpty());
+  }
+
+  @Test
+  void theRemainingStepsWaitForTheOtherOverdueWrites() {
+    new PopFixture(fixture, "g", "orders").pop(1, 60_000);
+    missDeadline(() -> fixture.broker.operations().groups().delete("g", false));
+    AtomicInteger writes = new AtomicInteger();
+    fixture.storage.meanwhile(() -> {
+      if (writes.getAndIncrement() == 0) {
+        throw Receipts.behindOverdueWrite();
+      }
+    });
+    fixture.storage.goOn();
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> fixture.broker.topics().configured("%RETRY%g").isEmpty());

@@ -399,6 +399,20 @@ final class SagaTest {
   }
 
   @Test
+  void sagasWithLargePayloadsAreDeletedInSeveralBatches() {
+    String step = "{\"name\":\"flight\",\"command\":\"" + "x".repeat(250_000) + "\"}";
+    for (int i = 0; i < 7; i++) {
+      fixture.send(SagaDesk.TOPIC, startOf("t-" + i, step));
+    }
+    for (int i = 0; i < 7; i++) {
+      fixture.send(SagaDesk.TOPIC, answerTo("flight", i, "\"done\":1"));
+    }
+    fixture.time.advance(Duration.ofDays(8));
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(fixture.storage.takeDeletionCounts("saga")).containsExactly(5L, 2L);
+  }
+
+  @Test
   void aStoreThatAnnouncesNothingIsAsked() {
     fixture.close();
     fixture = new BrokerFixture(BrokerSettings.DEFAULT, Set.of());

@@ -60,7 +60,7 @@ final class StreamsTest {
   private static final TaskName PARTITION = TaskName.partition(0);
   private static final Plan PLAN = plan("in", "out");
 
-  private final BrokerFixture fixture =
+  private BrokerFixture fixture =
       BrokerFixture.start(BrokerSettings.DEFAULT.withStreams(new StreamLimits(1_000, 100, 2)));
   private final FakeConnection connection = new FakeConnection("one");
 
@@ -535,6 +535,28 @@ final class StreamsTest {
       assertThat(answer.servingSinceMs()).isEqualTo(fixture.time.nowMs());
       fixture.time.advance(Duration.ofMinutes(1));
     }
+  }
+
+  @Test
+  void aRemovedStoreIsDeletedInBatchesOfBoundedSize() {
+    fixture.close();
+    fixture = BrokerFixture.withDefaults();
+    define();
+    List<Plan.Step> steps = List.of(PLAN.steps().getFirst(), new Plan.Step("sums", "sum", false));
+    open("app", new Plan(PLAN.inputs(), PLAN.outputs(), steps, "", ""));
+    open("app", PLAN);
+    List<Commit.Change> large =
+        IntStream.range(0, 20)
+            .mapToObj(it -> ("\0sums=" + it).getBytes(UTF_8))
+            .map(key -> new Commit.Change(key, false, new byte[250_000], Commit.Change.ABSENT))
+            .toList();
+    send(commit("app", taken("app", PARTITION), large));
+    Layout layout = new Layout(ID, List.of("escrowmq"), 2, true);
+
+    streams().open(new Open("app", Optional.of(new Open.Definition(layout, PLAN, Map.of(), true))));
+
+    assertThat(fixture.storage.takeDeletionCounts(WriteBatch.STATE_TABLE)).containsExactly(16L, 4L);
+    assertThat(desk().find("app").orElseThrow().size()).isEqualTo(StateSize.NONE);
   }
 
   @Test

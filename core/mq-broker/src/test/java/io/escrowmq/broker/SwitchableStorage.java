@@ -95,6 +95,17 @@ public final class SwitchableStorage extends SparseStorage {
     return taken;
   }
 
+  /** Returns, for each of the {@link #takeBatches} that deletes rows of the table, their number. */
+  public List<Long> takeDeletionCounts(String table) {
+    return takeBatches().stream()
+        .map(batch ->
+            batch.mutations().stream()
+                .filter(it -> it instanceof Mutation.Delete row && row.table().equals(table))
+                .count())
+        .filter(count -> count > 0)
+        .toList();
+  }
+
   /** Writes take effect only at {@link #goOn}. */
   public void hold() {
     slow = true;

@@ -3,6 +3,7 @@ package io.escrowmq.broker.blocks;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -138,7 +139,7 @@ public final class BlockWriter {
           if (read) {
             replace(header, kept);
           }
-          if (!read || pendingBytes >= BATCH_BYTES || replaced.size() >= MAX_REPLACED_BLOCKS) {
+          if (!read || pendingBytes >= BATCH_BYTES || isDeletionFull()) {
             flushIfSmaller();
           }
           return inRange;
@@ -168,7 +169,7 @@ public final class BlockWriter {
           } else if (header.firstOffset() < start) {
             replace(header, message -> message.queueOffset() >= start);
           }
-          if (replaced.size() >= MAX_REPLACED_BLOCKS) {
+          if (isDeletionFull()) {
             flush();
           }
           return header.lastOffset() < start;
@@ -179,6 +180,11 @@ public final class BlockWriter {
         trims.stream()
             .<Mutation>map(trim -> new Mutation.Delete(TrimRow.TABLE, trim.key()))
             .toList());
+  }
+
+  private boolean isDeletionFull() {
+    return replaced.size() >= MAX_REPLACED_BLOCKS
+        || replaced.stream().mapToLong(BlockHeader::bytes).sum() >= Escrow.Sizes.MAX_BATCH_BYTES;
   }
 
   private void replace(BlockHeader block, Predicate<Message> kept) {

@@ -70,9 +70,8 @@ public final class ResentMessageMover {
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;
       batch.add(offsets.preparePut(group, source, next));
-      StoreWrites.thenFinish(
-          () -> StoreWrites.atomic(storage, batch.build()),
-          () -> offsets.commit(group, source, next));
+      StoreWrites.atomic(storage, batch.build(), () -> offsets.commitAsync(group, source, next));
+      offsets.flush();
     }
   }
 

@@ -143,7 +143,8 @@ public final class DeviceAdmin implements DeviceDesk {
   @Override
   public long deleteRetained(String filter) {
     DevicePaths.checkFilter(filter);
-    return forEachPage(filter, paths -> delete(filter, paths));
+    return forEachPage(
+        filter, page -> store.deletionBatches(page).forEach(paths -> delete(filter, paths)));
   }
 
   /** Passes the paths that match the filter to the action, and returns their number. */

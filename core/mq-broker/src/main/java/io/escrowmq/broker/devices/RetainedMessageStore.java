@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.Receipts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -265,6 +266,12 @@ final class RetainedMessageStore implements RetainedMessages {
   @Override
   public Optional<Message> find(String path) {
     return BrokerExceptions.translate(() -> tables.find(path));
+  }
+
+  /** Splits paths into the batches in which their messages can be deleted. Blocks. */
+  List<List<String>> deletionBatches(List<String> paths) {
+    Map<String, Integer> sizes = BrokerExceptions.translate(() -> tables.sizesOf(paths));
+    return StoreWrites.splitByDeletedBytes(paths, path -> sizes.getOrDefault(path, 0));
   }
 
   @Override

@@ -15,7 +15,10 @@ import io.escrowmq.spi.storage.Tables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * The rows of retained messages ({@code docs/formats/devices.md}). The paths have a separate table,
@@ -28,6 +31,7 @@ final class RetainedTables {
   private static final int FORMAT = 1;
   private static final int ROW_BYTES = Tables.MAX_VALUE_BYTES;
   private static final int MAX_READ_ATTEMPTS = 10;
+  private static final int ROWS_PER_READ = 16;
 
   private final Tables tables;
 
@@ -138,6 +142,17 @@ final class RetainedTables {
           "Retry. If the error persists, retain the message again.");
     }
     return Optional.empty();
+  }
+
+  /** Returns the size in bytes for each path that has a message. */
+  Map<String, Integer> sizesOf(List<String> paths) {
+    return paths.stream()
+        .map(Bytes::utf8)
+        .gather(Gatherers.windowFixed(ROWS_PER_READ))
+        .flatMap(keys -> tables.getAll(MESSAGES, keys).values().stream())
+        .collect(
+            Collectors.toMap(
+                row -> row.key().asUtf8(), row -> ByteBuffer.wrap(row.value().toArray()).getInt()));
   }
 
   private Optional<ByteBuffer> withParts(String path, ByteBuffer head, int size) {

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HoldId;
@@ -9,10 +11,13 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +28,8 @@ public final class StoreWrites {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreWrites.class);
   private static final int DELETIONS_PER_BATCH = 512;
+  private static final int MAX_FINISH_ATTEMPTS = 20;
+  private static final Duration FINISH_BACKOFF = Duration.ofMillis(100);
 
   private StoreWrites() {}
 
@@ -58,7 +65,7 @@ public final class StoreWrites {
 
   /**
    * Runs an operation that has blocking steps after its write. If the write is applied after its
-   * deadline, those steps run on a thread of their own.
+   * deadline, those steps run on a thread of their own, and must be idempotent.
    */
   public static void thenFinish(Runnable write, Runnable rest) {
     try {
@@ -77,11 +84,26 @@ public final class StoreWrites {
     try {
       boolean _ =
           author.call(() -> {
-            rest.run();
+            runWithRetries(rest);
             return true;
           });
     } catch (Exception e) {
       LOG.warn("an operation was stored after its deadline, but its remaining steps failed", e);
+    }
+  }
+
+  /** The engine refuses writes until it has reported all outcomes of the overdue group commit. */
+  private static void runWithRetries(Runnable rest) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        BrokerExceptions.run(rest);
+        return;
+      } catch (BrokerException e) {
+        if (e.code() != ErrorCode.OVERLOADED || attempt == MAX_FINISH_ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(FINISH_BACKOFF.toNanos());
+      }
     }
   }
 
@@ -104,6 +126,22 @@ public final class StoreWrites {
         .sizes()
         .map(sizes -> sizes.split(changes, holdOf.andThen(List::of)))
         .orElse(List.of(changes));
+  }
+
+  /** Splits deletions into batches of bounded size, because a database may log each deleted row. */
+  public static <T> List<List<T>> splitByDeletedBytes(List<T> deletions, ToLongFunction<T> sizeOf) {
+    List<List<T>> batches = new ArrayList<>();
+    long bytes = 0;
+    for (T deletion : deletions) {
+      long size = sizeOf.applyAsLong(deletion);
+      if (batches.isEmpty() || bytes + size > Escrow.Sizes.MAX_BATCH_BYTES) {
+        batches.add(new ArrayList<>());
+        bytes = 0;
+      }
+      batches.getLast().add(deletion);
+      bytes += size;
+    }
+    return batches;
   }
 
   /**

@@ -175,14 +175,21 @@ final class SagaBatch implements PayloadStore {
 
   /** Deletes all rows of a saga that has ended. */
   void delete(SagaStatus status, SagaTables.TimedEntry entry) {
-    cache
-        .take(entry.id())
-        .map(PayloadStore::keysOf)
-        .orElse(List.of())
-        .forEach(key -> add(new Mutation.Delete(SagaTables.PAYLOADS, Bytes.utf8(key))));
+    cache.take(entry.id()).ifPresent(this::deletePayloads);
     add(new Mutation.Delete(SagaTables.SAGAS, Bytes.utf8(entry.id())));
     add(new Mutation.Delete(SagaTables.LIST, entry.key()));
     counts.merge(status, -1L, Long::sum);
+  }
+
+  private void deletePayloads(SagaInstance saga) {
+    List<Bytes> keys = PayloadStore.keysOf(saga).stream().map(Bytes::utf8).toList();
+    keys.forEach(key -> add(new Mutation.Delete(SagaTables.PAYLOADS, key)));
+    // A database may log each deleted row.
+    bytes +=
+        saga.maxRowBytes()
+            + storage.tables().getAll(SagaTables.PAYLOADS, keys).values().stream()
+                .mapToLong(row -> row.value().size())
+                .sum();
   }
 
   /** Marks the events before this offset as processed. */

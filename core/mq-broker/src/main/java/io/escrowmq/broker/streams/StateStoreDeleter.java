@@ -72,7 +72,8 @@ final class StateStoreDeleter {
               StreamTables.stateKey(applicationPrefix, prefix),
               Optional.empty(),
               PAGE_ROWS)
-          .forEach(page -> delete(partition, page));
+          .flatMap(page -> StoreWrites.splitByDeletedBytes(page, it -> it.value().size()).stream())
+          .forEach(rows -> delete(partition, rows));
     }
   }
 
