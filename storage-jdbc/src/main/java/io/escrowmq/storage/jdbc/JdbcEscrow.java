@@ -30,8 +30,9 @@ import org.jdbi.v3.core.statement.StatementContext;
 /** Reads held messages. All reads except the counts go to the database. */
 record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implements Escrow {
 
-  // Each "between" with equal bounds keeps its column in the order, which then only one index has.
-  // The comments in the queries name that index for MySQL and MariaDB, which execute them.
+  // A range with equal bounds keeps its column in the order, which then only one index has.
+  // MariaDB would sort all remaining rows if a listing wrote that range with "between".
+  // The comments in the queries name the index for MySQL and MariaDB, which execute them.
   private static final String GET =
       """
       select %s, hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id
@@ -55,14 +56,14 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implem
   private static final String DUE_AT =
       """
       select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold /*! force index (mq_hold_due) */
-      where kind = :kind and wake_at_ms between :afterMs and :afterMs and hold_id > :afterId
+      where kind = :kind and wake_at_ms >= :afterMs and wake_at_ms <= :afterMs and hold_id > :afterId
       order by wake_at_ms, hold_id fetch first :limit rows only\
       """;
 
   private static final String SCAN =
       """
       select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold /*! force index (mq_hold_kind) */
-      where kind between :kind and :kind and hold_id <above> :from
+      where kind >= :kind and kind <= :kind and hold_id <above> :from
       order by kind, hold_id fetch first :limit rows only\
       """;
 
@@ -72,7 +73,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache, SqlDialect dialect) implem
         case when message_keys like :pattern escape '!' then attributes end as attributes,
         case when message_keys like :pattern escape '!' then message_keys end as message_keys
       from mq_hold /*! force index (mq_hold_kind) */
-      where kind between :kind and :kind and hold_id <above> :from
+      where kind >= :kind and kind <= :kind and hold_id <above> :from
       order by kind, hold_id fetch first :limit rows only\
       """;
 

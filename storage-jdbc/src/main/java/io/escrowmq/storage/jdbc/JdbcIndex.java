@@ -22,7 +22,7 @@ record JdbcIndex(ReaderPool readerPool, QueueHeadCache queueHeadCache) implement
       """
       select k.position, (select m.store_ms from mq_message m where m.position = k.position)
       from mq_message_key k /*! force index (mq_message_key_hash) */
-      where k.key_hash between :hash and :hash and k.position < :below
+      where k.key_hash >= :hash and k.key_hash <= :hash and k.position < :below
       order by k.key_hash desc, k.position desc fetch first :limit rows only\
       """;
 

@@ -76,8 +76,8 @@ record PostgresDialect() implements SqlDialect {
    *
    * <p>Without sorts, a query's {@code order by} determines its index. With the statistics of an
    * empty table, the planner would otherwise also scan a whole index that merely contains the
-   * column. An equality removes its column from the order, so such queries use {@code between} with
-   * equal bounds.
+   * column. An equality removes its column from the order, so such queries use a range with equal
+   * bounds.
    *
    * <p>JIT compilation is off, because the cost penalty of a disabled plan type triggers it.
    */
