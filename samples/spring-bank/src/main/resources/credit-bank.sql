@@ -11,5 +11,6 @@ create table if not exists transfer (
 );
 
 insert into account (owner, cents)
-select owner, 0 from (values ('Emma'), ('Felix'), ('Greta'), ('Hugo')) as customer (owner)
+select owner, 0
+from (select 'Emma' as owner union select 'Felix' union select 'Greta' union select 'Hugo') as customer
 where not exists (select 1 from account);

@@ -10,5 +10,6 @@ create table if not exists transfer (
 );
 
 insert into account (owner, cents)
-select owner, 250000000 from (values ('Anna'), ('Ben'), ('Clara'), ('David')) as customer (owner)
+select owner, 250000000
+from (select 'Anna' as owner union select 'Ben' union select 'Clara' union select 'David') as customer
 where not exists (select 1 from account);

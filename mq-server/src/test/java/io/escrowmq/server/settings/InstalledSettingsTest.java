@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MapPropertySource;
@@ -78,11 +81,18 @@ final class InstalledSettingsTest {
         .isEqualTo(read("").withPluginOptions(Map.of(), Map.of()));
   }
 
-  @Test
-  void theSettingsOfTheProductionGuideAreAccepted() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"postgresql", "mysql"})
+  void theSettingsOfTheProductionGuideAreAccepted(String vendor) throws IOException {
     String page = Files.readString(Path.of("..", "docs", "operating", "production.md"));
-    String file = page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
+    String file =
+        Pattern.compile("(?s)server-settings(?: on " + vendor + ")? -->\n```yaml\n(.*?)```")
+            .matcher(page)
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining());
 
+    assertThat(file).contains("url: jdbc:" + vendor, "server.ssl.trust-certificate: ");
     assertThat(read(file).cluster().shards()).isEqualTo(3);
   }
 

@@ -56,8 +56,19 @@ public final class TestCertificates {
    */
   public X509Certificate install(String name, String... validityOptions)
       throws IOException, InterruptedException, GeneralSecurityException {
+    return issue(name, "ip:127.0.0.1,dns:localhost", validityOptions);
+  }
+
+  /** Like {@link #install}, but the certificate is valid only for the given IP address. */
+  public X509Certificate installForAddress(String name, String address)
+      throws IOException, InterruptedException, GeneralSecurityException {
+    return issue(name, "ip:" + address);
+  }
+
+  private X509Certificate issue(String name, String alternativeNames, String... validityOptions)
+      throws IOException, InterruptedException, GeneralSecurityException {
     List<String> options = new ArrayList<>(List.of(validityOptions));
-    options.addAll(List.of("-signer", "ca", "-ext", "san=ip:127.0.0.1,dns:localhost"));
+    options.addAll(List.of("-signer", "ca", "-ext", "san=" + alternativeNames));
     makeKey(name, "CN=" + name, options.toArray(new String[0]));
     KeyStore keys = keys();
     write(key(), "PRIVATE KEY", keys.getKey(name, PASSWORD.toCharArray()).getEncoded());

@@ -1,0 +1,65 @@
+package io.escrowmq.rehearsal;
+
+import static io.escrowmq.rehearsal.site.Checks.await;
+
+import io.escrowmq.rehearsal.drills.Drill;
+import io.escrowmq.rehearsal.load.Load;
+import io.escrowmq.rehearsal.site.Checks;
+import io.escrowmq.rehearsal.site.DatabasePair;
+import io.escrowmq.rehearsal.site.Progress;
+import io.escrowmq.rehearsal.site.Site;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Runs drills on a site under load, and then checks that the tables have aged. */
+final class Rehearsal {
+  private static final int RETENTION_PERIODS = 3;
+
+  private final Site site;
+  private final Load load;
+  private final Instant start = Instant.now();
+
+  Rehearsal(Site site, Load load) {
+    this.site = site;
+    this.load = load;
+  }
+
+  void run(List<Drill> drills) throws Exception {
+    for (Drill drill : drills) {
+      Progress.heading("Drill " + drill.name());
+      load.awaitProgress();
+      drill.run(site, load);
+      verify();
+    }
+    Progress.heading("Retention");
+    awaitAgedTables();
+    verify();
+  }
+
+  private void verify() throws Exception {
+    site.awaitHealthy();
+    load.awaitProgress();
+    load.recount();
+    site.servers().first().follow("check-cluster");
+  }
+
+  private void awaitAgedTables() throws Exception {
+    Duration retention = site.substitutions().retention();
+    Checks.runUntil(
+        start.plus(retention.multipliedBy(RETENTION_PERIODS)),
+        "to complete " + RETENTION_PERIODS + " retention periods");
+    long expiredMs = Instant.now().minus(retention.multipliedBy(2)).toEpochMilli();
+    DatabasePair database = site.database();
+    for (String schema : database.shardSchemas()) {
+      String oldestMessage = "select coalesce(min(born_ms), 0) from " + schema + ".mq_message";
+      String oldestDecision = "select coalesce(min(decided_ms), 0) from " + schema + ".mq_decision";
+      await(
+          schema + ": only the messages and decisions of the last two periods remain",
+          () ->
+              database.number(oldestMessage) > expiredMs
+                  && database.number(oldestDecision) > expiredMs);
+      database.product().awaitReclaimedSpace(database.primary(), schema);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.escrowmq.rehearsal.load;
+
+import static io.escrowmq.rehearsal.site.Checks.await;
+import static io.escrowmq.rehearsal.site.Checks.require;
+
+import io.escrowmq.rehearsal.site.Cleanup;
+import io.escrowmq.rehearsal.site.Progress;
+import io.escrowmq.rehearsal.site.Site;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** All workloads of the rehearsal. They send continuously, except during a recount. */
+public final class Load {
+  private static final int MAX_PRINTED_VIOLATIONS = 10;
+
+  private final Site site;
+  private final BankWorkload banks;
+  private final List<Workload> workloads;
+
+  /** Starts the applications. */
+  public Load(Site site, Cleanup cleanup) throws Exception {
+    this.site = site;
+    banks = new BankWorkload(site, cleanup);
+    OfficialClients clients = new OfficialClients(site, cleanup);
+    workloads =
+        List.of(
+            banks,
+            cleanup.add(
+                new OfficialWorkload(
+                    "transactions", "card-charges", false, TransactionSender::new, clients)),
+            cleanup.add(
+                new OfficialWorkload(
+                    "ordered messages", "card-events", true, MessageSender::ordered, clients)),
+            cleanup.add(
+                new OfficialWorkload(
+                    "delayed messages", "card-reminders", false, MessageSender::delayed, clients)));
+    workloads.forEach(Workload::resume);
+  }
+
+  /**
+   * Waits until every workload has completed new work, and the official client has done so on every
+   * shard.
+   */
+  public void awaitProgress() throws Exception {
+    List<BooleanSupplier> conditions = workloads.stream().map(Workload::progressFromNow).toList();
+    for (int i = 0; i < workloads.size(); i++) {
+      await("new " + workloads.get(i).name() + " arrive", conditions.get(i)::getAsBoolean);
+    }
+  }
+
+  /** Waits for new commits of the debit bank, whose outbox needs no broker. */
+  public void awaitOutboxCommits() throws Exception {
+    await("the debit bank keeps committing transfers", banks.commitsFromNow()::getAsBoolean);
+  }
+
+  /**
+   * Pauses the senders, lets all messages arrive, and prints the recount. Fails unless the recount
+   * is exact.
+   */
+  public void recount() throws Exception {
+    workloads.forEach(Workload::pause);
+    try {
+      // A held or unread message could still turn out to be a duplicate or a visible rollback.
+      await(
+          "no message is held, unread or missing",
+          () -> isExact() && nothingIsHeld() && nothingIsUnread());
+    } finally {
+      recounts().forEach(Load::print);
+    }
+    require("the recount is exact", isExact());
+    workloads.forEach(Workload::resume);
+  }
+
+  private Stream<Recount> recounts() {
+    return workloads.stream().flatMap(workload -> workload.recount().stream());
+  }
+
+  private boolean isExact() {
+    return recounts().allMatch(recount -> recount.violations().isEmpty());
+  }
+
+  private boolean nothingIsHeld() throws Exception {
+    String holds =
+        site.database().shardSchemas().stream()
+            .map(schema -> "(select count(*) from " + schema + ".mq_hold)")
+            .collect(Collectors.joining(" + "));
+    return site.database().number("select " + holds) == 0;
+  }
+
+  private boolean nothingIsUnread() throws IOException, InterruptedException {
+    JsonNode list = site.servers().get(site.servers().first(), "groups");
+    return list.path("missingBrokers").isEmpty()
+        && list.required("groups")
+            .valueStream()
+            .allMatch(group -> group.required("lag").asLong() == 0);
+  }
+
+  private static void print(Recount recount) {
+    List<String> violations = recount.violations();
+    Progress.print(
+        "  %-17s %-6s %s"
+            .formatted(
+                recount.subject(), violations.isEmpty() ? "exact" : "WRONG", recount.totals()));
+    violations.stream()
+        .limit(MAX_PRINTED_VIOLATIONS)
+        .forEach(violation -> Progress.print("    " + violation));
+    if (violations.size() > MAX_PRINTED_VIOLATIONS) {
+      Progress.print("    and " + (violations.size() - MAX_PRINTED_VIOLATIONS) + " more");
+    }
+  }
+}

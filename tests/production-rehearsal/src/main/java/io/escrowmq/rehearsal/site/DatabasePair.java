@@ -1,0 +1,86 @@
+package io.escrowmq.rehearsal.site;
+
+import static io.escrowmq.rehearsal.site.Checks.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The message database's primary and synchronous standby. */
+public final class DatabasePair {
+  private final DatabaseProduct product;
+  private final Substitutions substitutions;
+  private List<Machine> machines;
+
+  DatabasePair(
+      DatabaseProduct product, Substitutions substitutions, Machine primary, Machine standby) {
+    this.product = product;
+    this.substitutions = substitutions;
+    this.machines = List.of(primary, standby);
+  }
+
+  void install(CertificateAuthority authority, Path tables) throws Exception {
+    for (Machine machine : machines) {
+      product.install(machine, port());
+      authority.issue(machine, product.settingsDirectory());
+      machine.follow("database-settings");
+    }
+    primary().write("tables.sql", Files.readString(tables));
+    primary().follow("create-primary");
+    createStandby();
+  }
+
+  public void createStandby() throws Exception {
+    standby().follow("create-standby");
+    primary().follow("require-standby");
+    awaitSynchronousStandby();
+  }
+
+  void awaitSynchronousStandby() throws Exception {
+    await(
+        "commits on " + primary().name() + " wait for " + standby().name(),
+        () -> product.hasSynchronousStandby(primary()));
+  }
+
+  /** Records that the standby has been promoted. */
+  public void exchangeRoles() {
+    machines = machines.reversed();
+    substitutions.exchangeDatabaseHosts();
+  }
+
+  public Machine primary() {
+    return machines.getFirst();
+  }
+
+  public Machine standby() {
+    return machines.getLast();
+  }
+
+  public DatabaseProduct product() {
+    return product;
+  }
+
+  public int port() {
+    return substitutions.port(product.documentedPort());
+  }
+
+  public List<String> shardSchemas() throws Exception {
+    return product
+        .query(primary(), "select schema_name from mq.mq_lease order by shard")
+        .lines()
+        .toList();
+  }
+
+  /** Runs a query for one number on the primary. */
+  public long number(String sql) throws Exception {
+    return Long.parseLong(product.query(primary(), sql));
+  }
+
+  public List<String> serverSessions() throws Exception {
+    return product.serverSessions(primary());
+  }
+
+  public boolean acceptsPassword(String password) throws Exception {
+    return product.acceptsPassword(primary(), port(), password);
+  }
+}

@@ -1,0 +1,138 @@
+package io.escrowmq.rehearsal.site;
+
+import static io.escrowmq.rehearsal.site.Checks.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The EscrowMQ servers, and their state as the REST API reports it. */
+public final class ServerCluster {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final List<Machine> machines;
+  private final HttpClient http;
+  private final int restPort;
+  private final SecretStore secrets;
+
+  ServerCluster(List<Machine> machines, SSLContext tls, int restPort, SecretStore secrets) {
+    this.machines = machines;
+    this.http = HttpClient.newBuilder().sslContext(tls).proxy(HttpClient.Builder.NO_PROXY).build();
+    this.restPort = restPort;
+    this.secrets = secrets;
+  }
+
+  /**
+   * Lays out an installation on each machine, with the scripts and the jar of a built source tree.
+   */
+  void installPrograms(Path tree) throws IOException {
+    Path dist = tree.resolve("tools/packaging/src/main/dist");
+    for (Machine machine : machines) {
+      machine.prepareService("escrowmq", "/var/run/escrowmq/server.pid");
+      machine.installProgram("mq", Files.readString(dist.resolve("bin/mq")));
+      machine.write("lib/mq.sh", Files.readString(dist.resolve("lib/mq.sh")));
+      Files.createSymbolicLink(
+          machine.path("lib/mq-server.jar"), tree.resolve("mq-server/target/mq-server.jar"));
+      Files.createSymbolicLink(machine.path("conf"), machine.path("/etc/escrowmq"));
+      try (InputStream script =
+          Objects.requireNonNull(getClass().getResourceAsStream("systemctl"))) {
+        machine.installProgram("systemctl", new String(script.readAllBytes(), UTF_8));
+      }
+      machine.setVariable("MQ_JAVA_HOME", System.getProperty("java.home"));
+      // Six JVMs share this computer.
+      machine.setVariable("MQ_FAST_START", "no");
+      machine.setVariable("MQ_HEAP", "384m");
+      machine.setVariable("MQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    }
+  }
+
+  void start(CertificateAuthority authority) throws Exception {
+    for (Machine machine : machines) {
+      authority.issue(machine, "/etc/escrowmq");
+      machine.follow("server-settings");
+      machine.follow("start-server");
+    }
+    awaitServedBy(machines);
+    first().follow("topology");
+  }
+
+  public List<Machine> machines() {
+    return machines;
+  }
+
+  /** Returns {@code mq1}, on which the operator works. */
+  public Machine first() {
+    return machines.getFirst();
+  }
+
+  /** Waits until the given servers are healthy and serve all shards, each at least one. */
+  public void awaitServedBy(List<Machine> servers) throws Exception {
+    Set<String> expected = servers.stream().map(Machine::address).collect(Collectors.toSet());
+    await(
+        servers.stream().map(Machine::name).collect(Collectors.joining(", "))
+            + " are healthy and serve all shards",
+        () -> {
+          for (Machine server : servers) {
+            JsonNode status = get(server, "cluster/status");
+            Set<String> owners =
+                brokerAddresses(status).stream()
+                    .map(address -> address.replaceFirst(":.*", ""))
+                    .collect(Collectors.toSet());
+            if (!status.required("well").asBoolean() || !owners.equals(expected)) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+
+  /** Returns the host and port of each shard's broker. */
+  public List<String> brokerAddresses() throws IOException, InterruptedException {
+    return brokerAddresses(get(first(), "cluster/status"));
+  }
+
+  private static List<String> brokerAddresses(JsonNode status) {
+    return status
+        .required("shards")
+        .valueStream()
+        .map(shard -> shard.required("address").asString())
+        .toList();
+  }
+
+  /** Reads a resource below {@code /api/v1} as the administrator. */
+  public JsonNode get(Machine server, String resource) throws IOException, InterruptedException {
+    if (server.service().isEmpty()) {
+      throw new RehearsalFailure(
+          server.name() + " has exited:\n" + server.run("tail -n 30 var/log/escrowmq/server.log"));
+    }
+    byte[] login = ("admin:" + secrets.value("ADMIN_SECRET")).getBytes(UTF_8);
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create(
+                    "https://%s:%s/api/v1/%s".formatted(server.address(), restPort, resource)))
+            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+            .timeout(Duration.ofSeconds(30))
+            .build();
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
+      throw new IOException(
+          server.name() + " responded with " + response.statusCode() + ": " + response.body());
+    }
+    return JSON.readTree(response.body());
+  }
+}

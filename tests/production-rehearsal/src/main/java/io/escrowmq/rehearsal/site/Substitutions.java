@@ -1,0 +1,123 @@
+package io.escrowmq.rehearsal.site;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Adapts the manual's hosts, ports, paths and retention to this computer. Nothing else in a block
+ * changes.
+ */
+public final class Substitutions {
+  private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3", "db1", "db2", "apps");
+
+  private static final List<Integer> PORTS = List.of(5432, 3306, 8080, 9876, 10911);
+
+  /**
+   * Leaves room for the further shards' ports above the first broker's, and the VIP ports below it.
+   */
+  private static final int PORT_SPACING = 16;
+
+  private static final int PORT_COUNT = PORTS.size() * PORT_SPACING;
+  private static final Pattern HOST = Pattern.compile("(\\w+)\\.bank\\.example");
+  private static final Pattern PORT =
+      Pattern.compile(
+          PORTS.stream().map(String::valueOf).collect(Collectors.joining("|", "\\b(", ")\\b")));
+
+  private final List<String> hosts = new ArrayList<>(HOSTS);
+  private final String network;
+  private final int firstPort;
+  private final Duration retention;
+
+  Substitutions(String network, int firstPort, Duration retention) {
+    this.network = network;
+    this.firstPort = firstPort;
+    this.retention = retention;
+  }
+
+  /** Chooses a random loopback network, and free ports below the ephemeral range. */
+  static Substitutions onFreePorts(Duration retention) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    String network = "127." + random.nextInt(1, 255) + "." + random.nextInt(255) + ".";
+    int firstPort =
+        random
+            .ints(100, 12_000, 32_000)
+            .filter(first ->
+                IntStream.range(first, first + PORT_COUNT)
+                    .allMatch(port -> isFree(network + 1, port)))
+            .findFirst()
+            .orElseThrow(() ->
+                new RehearsalFailure(
+                    "No ports are free on "
+                        + network
+                        + "1. The rehearsal needs the loopback network 127.0.0.0/8."));
+    return new Substitutions(network, firstPort, retention);
+  }
+
+  private static boolean isFree(String address, int port) {
+    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.ofLiteral(address))) {
+      return probe.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  String address(String host) {
+    if (!hosts.contains(host)) {
+      throw new RehearsalFailure(
+          "The manual names the host " + host + ", but the rehearsal has only " + HOSTS);
+    }
+    return network + (hosts.indexOf(host) + 1);
+  }
+
+  /** Returns the port that replaces one of the manual. */
+  public int port(int documented) {
+    return firstPort + PORTS.indexOf(documented) * PORT_SPACING;
+  }
+
+  public Duration retention() {
+    return retention;
+  }
+
+  /** The manual always calls the primary {@code db1}. */
+  void exchangeDatabaseHosts() {
+    Collections.swap(hosts, hosts.indexOf("db1"), hosts.indexOf("db2"));
+  }
+
+  /** Adapts a block to the machine with the given address and root directory. */
+  String apply(String block, String address, Path root) {
+    String text =
+        PORT.matcher(block)
+            .replaceAll(port -> String.valueOf(port(Integer.parseInt(port.group()))));
+    text = HOST.matcher(text).replaceAll(host -> address(host.group(1)));
+    return shortenRetention(text)
+        .replace("0.0.0.0", address)
+        .replaceAll("(?<=advertised-address: )\\S+", address)
+        .replaceAll("(?<=server_id = )\\d+", address.substring(network.length()))
+        .replaceAll("(?<![\\w/])/(etc|var)/", Matcher.quoteReplacement(root.toString()) + "$0");
+  }
+
+  /** Retention and autovacuum run once a minute by default, so their intervals shrink too. */
+  private String shortenRetention(String text) {
+    if (text.contains("/postgresql.conf\n")) {
+      return text + "autovacuum_naptime = 5s\n";
+    }
+    if (!text.contains("retention.max-age: ")) {
+      return text;
+    }
+    return text.replaceAll(
+            "(?<=(retention\\.max-age|decision-retention): )\\S+", retention.toSeconds() + "s")
+        + "escrowmq.storage.retention.allow-short: true\n"
+        + "escrowmq.storage.jdbc.retention-interval-ms: 5000\n";
+  }
+}
