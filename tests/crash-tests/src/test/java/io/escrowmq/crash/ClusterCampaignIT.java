@@ -15,15 +15,6 @@ final class ClusterCampaignIT {
 
   @TempDir Path directory;
 
-  /**
-   * Has a generous limit on the recovery time. The campaign of fifty faults checks a strict one.
-   */
-  @Test
-  @Tag("campaign")
-  void faultsOfServersAndDatabaseLoseNothing() throws Exception {
-    onPostgres(3, Duration.ofSeconds(60), "auto");
-  }
-
   @Test
   @Tag("campaign")
   void fiftyFaultsOfServersAndDatabaseLoseNothing() throws Exception {
