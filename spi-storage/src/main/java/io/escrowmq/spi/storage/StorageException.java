@@ -167,7 +167,11 @@ public abstract sealed class StorageException extends RuntimeException {
       super(kind, message, remedy, cause);
     }
 
-    Optional<LateOutcome> lateOutcome() {
+    /**
+     * Returns the real outcome if this error comes from {@link #overdue}. A wrapper of a store
+     * follows it.
+     */
+    public Optional<LateOutcome> lateOutcome() {
       return Optional.ofNullable(lateOutcome);
     }
   }
