@@ -80,12 +80,17 @@ record PostgresDialect() implements SqlDialect {
    * bounds.
    *
    * <p>JIT compilation is off, because the cost penalty of a disabled plan type triggers it.
+   * Settings that the database lacks are skipped.
    */
   @Override
   public void prepare(Handle handle) {
     handle.execute(
-        "set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off;"
-            + " set enable_sort = off; set enable_incremental_sort = off; set jit = off");
+        """
+        select set_config(name, 'off', false)
+          from (values ('enable_seqscan'), ('enable_hashjoin'), ('enable_mergejoin'), ('enable_sort'),
+                       ('enable_incremental_sort'), ('jit')) as s (name)
+         where current_setting(name, true) is not null
+        """);
   }
 
   /** Avoids {@code max}, which may read the whole index if the statistics show few rows. */
