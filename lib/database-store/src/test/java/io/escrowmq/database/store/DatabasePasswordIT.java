@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-final class DatabasePasswordTest {
+final class DatabasePasswordIT {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "runs mkfifo")
   void aNamedPipeIsNotReadAgain(@TempDir Path directory) throws Exception {
