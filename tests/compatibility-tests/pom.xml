@@ -164,6 +164,19 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-rocketmq</artifactId>
+      <version>${project.version}</version>
+      <!-- Only the launcher class: RocketMQ's libraries are beside its jar. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>dev-mqtt</artifactId>
       <scope>test</scope>
     </dependency>

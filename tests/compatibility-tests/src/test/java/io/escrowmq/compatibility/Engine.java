@@ -12,6 +12,8 @@ enum Engine {
   H2("jdbc"),
   POSTGRESQL("jdbc"),
   POSTGRESQL_PLAIN("jdbc"),
+  /** Three shards, each with the contents that a broker keeps for itself. */
+  POSTGRESQL_SHARDS("jdbc"),
   MARIADB("jdbc"),
   RAFT("raft");
 
@@ -54,13 +56,17 @@ enum Engine {
     return valueOf(title.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
-  /** Also the name of its packed store, and on PostgreSQL that of its dialect. */
+  /** Also the name of its packed store. */
   String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   boolean isOnPostgres() {
-    return this == POSTGRESQL || this == POSTGRESQL_PLAIN;
+    return this == POSTGRESQL || this == POSTGRESQL_PLAIN || this == POSTGRESQL_SHARDS;
+  }
+
+  int brokers() {
+    return this == POSTGRESQL_SHARDS ? 3 : 1;
   }
 
   /**
@@ -82,13 +88,20 @@ enum Engine {
         settings.add("--escrowmq.storage.jdbc.dialect=" + title());
         settings.add("--escrowmq.cluster.shards=1"); // so that the tables of shards are there too
       }
-      case MARIADB -> {
+      case MARIADB, POSTGRESQL_SHARDS -> {
         settings.add("--escrowmq.storage.jdbc.url=" + database);
-        settings.add("--escrowmq.cluster.shards=1"); // creates the cluster tables
+        settings.add("--escrowmq.cluster.shards=" + brokers()); // creates the cluster tables
       }
       case RAFT -> {
         settings.add("--escrowmq.storage.raft.members=" + MEMBER);
         settings.add("--escrowmq.cluster.shards=1");
+      }
+    }
+    if (type.equals("jdbc")) {
+      // The stores are recorded concurrently, on a machine that may be slow.
+      settings.add("--escrowmq.storage.jdbc.write-deadline=1m");
+      if (this != H2 && this != POSTGRESQL) {
+        settings.add("--escrowmq.cluster.lease=30s");
       }
     }
     if (this != POSTGRESQL) {
@@ -100,7 +113,7 @@ enum Engine {
   /** The database of the applications: the store's own, or an H2 file beside the store. */
   String intakeUrl(Path data, String database) {
     return switch (this) {
-      case POSTGRESQL -> database;
+      case POSTGRESQL, POSTGRESQL_SHARDS -> database;
       // On PostgreSQL itself only the tables of a shard say that the dialect is the plain one.
       case POSTGRESQL_PLAIN -> database.replace("currentSchema=mq", "currentSchema=mq_0");
       case COMMITLOG, ROCKSDB, H2, MARIADB, RAFT -> "jdbc:h2:file:" + data.resolve("applications");

@@ -24,7 +24,7 @@ final class IntakeRows {
 
   /** The tables and functions, as the server of this jar makes them. */
   void create(Path jar) throws SQLException {
-    String vendor = engine.isOnPostgres() ? engine.title() : "h2";
+    String vendor = engine.isOnPostgres() ? engine.title().replace("-shards", "") : "h2";
     run(
         ServerCommand.run(
             jar, "intake", "ddl", "--vendor", vendor, "--schema", Engine.INTAKE_SCHEMA));

@@ -22,11 +22,13 @@ import org.apache.rocketmq.client.consumer.PullStatus;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
@@ -45,6 +47,12 @@ final class ServerClients implements AutoCloseable {
   private final ServerProcess server;
   private final boolean cluster;
   private final String broker;
+  private final int shard;
+
+  /** The parameter that selects this shard in REST requests; empty without other shards. */
+  private String brokerParameter = "";
+
+  private final List<Runnable> onClose = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
   private final DefaultMQProducer producer = new DefaultMQProducer(GROUP, hook());
   private final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("reader", hook());
@@ -55,13 +63,21 @@ final class ServerClients implements AutoCloseable {
    * its start.
    */
   ServerClients(ServerProcess server) throws MQClientException, IOException, InterruptedException {
+    this(server, 0);
+  }
+
+  /** Creates clients that use only the broker of one shard. */
+  ServerClients(ServerProcess server, int shard)
+      throws MQClientException, IOException, InterruptedException {
     this.server = server;
+    this.shard = shard;
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> get("/api/v1/cluster").path("health").path("canSend").asBoolean());
     JsonNode shards = get("/api/v1/cluster/status").path("shards");
     this.cluster = !shards.isEmpty();
-    this.broker = cluster ? shards.path(0).path("address").asString() : server.remoting();
+    this.broker = cluster ? shards.path(shard).path("address").asString() : server.remoting();
+    this.brokerParameter = shards.size() > 1 ? "broker=" + brokerName() : "";
     producer.setSendMsgTimeout(TIMEOUT_MS);
     configure(producer);
     configure(consumer);
@@ -86,6 +102,21 @@ final class ServerClients implements AutoCloseable {
    */
   boolean isCluster() {
     return cluster;
+  }
+
+  /** Whether the broker moves the rows of the intake, which only the first shard does. */
+  boolean hasIntake() {
+    return shard == 0;
+  }
+
+  /** Keeps another client open for as long as these clients. */
+  void onClose(Runnable closing) {
+    onClose.add(closing);
+  }
+
+  /** Sends a message to the first queue of its topic. */
+  SendResult send(Message message) throws Exception {
+    return producer.send(message, queue(message.getTopic(), 0));
   }
 
   DefaultMQProducer producer() {
@@ -114,6 +145,18 @@ final class ServerClients implements AutoCloseable {
         .toList();
   }
 
+  /** Becomes a member of a group, with a subscription to its retries, but consumes nothing. */
+  void join(String group) throws Exception {
+    String heartbeat =
+        """
+        {"clientID":"member","consumerDataSet":[{"groupName":"%1$s","consumeType":"CONSUME_PASSIVELY",
+         "messageModel":"CLUSTERING","consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":[
+          {"topic":"%%RETRY%%%1$s","subString":"*","expressionType":"TAG","subVersion":1}]}]}
+        """
+            .formatted(group);
+    call(RequestCode.HEART_BEAT, Map.of(), heartbeat.getBytes(StandardCharsets.UTF_8));
+  }
+
   /** Creates a topic with one queue. */
   void createTopic(String topic) throws IOException, InterruptedException {
     ask("PUT", "/api/v1/topics/" + topic, "{\"queues\":1}");
@@ -123,7 +166,7 @@ final class ServerClients implements AutoCloseable {
   void send(String topic, String key, String body) throws Exception {
     Message message = StoreContent.message(topic, body);
     message.setKeys(key);
-    producer.send(message, queue(topic, 0));
+    send(message);
   }
 
   /** Returns the sum of a Prometheus metric's series. */
@@ -148,9 +191,9 @@ final class ServerClients implements AutoCloseable {
     return broker;
   }
 
-  /** Returns the name under which clients know the only broker. */
+  /** Returns the name under which clients know the broker. */
   String brokerName() {
-    return cluster ? "escrowmq-0" : "escrowmq";
+    return cluster ? "escrowmq-" + shard : "escrowmq";
   }
 
   MessageQueue queue(String topic, int number) {
@@ -159,7 +202,12 @@ final class ServerClients implements AutoCloseable {
 
   /** Sends a request for which the client has no method, and fails if the server rejects it. */
   RemotingCommand call(int code, Map<String, String> fields) throws Exception {
+    return call(code, fields, new byte[0]);
+  }
+
+  RemotingCommand call(int code, Map<String, String> fields, byte[] body) throws Exception {
     RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
+    request.setBody(body);
     fields.forEach(request::addExtField);
     RemotingCommand answer = api().getRemotingClient().invokeSync(broker(), request, TIMEOUT_MS);
     if (answer.getCode() != 0) {
@@ -182,9 +230,11 @@ final class ServerClients implements AutoCloseable {
   private String request(String method, String path, String json)
       throws IOException, InterruptedException {
     String user = Engine.USER + ":" + Engine.SECRET;
+    String query =
+        brokerParameter.isEmpty() ? "" : (path.contains("?") ? "&" : "?") + brokerParameter;
     HttpResponse<String> answer =
         http.send(
-            HttpRequest.newBuilder(URI.create(server.http() + path))
+            HttpRequest.newBuilder(URI.create(server.http() + path + query))
                 .header("Content-Type", "application/json")
                 .header(
                     "Authorization",
@@ -210,6 +260,7 @@ final class ServerClients implements AutoCloseable {
    */
   @Override
   public void close() {
+    onClose.forEach(Runnable::run);
     Thread.ofVirtual().start(producer::shutdown);
     Thread.ofVirtual().start(consumer::shutdown);
     Thread.ofVirtual().start(admin::shutdown);

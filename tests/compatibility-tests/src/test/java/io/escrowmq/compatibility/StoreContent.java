@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.client.consumer.PullResult;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
@@ -115,7 +116,7 @@ final class StoreContent {
             List.of("127.0.0.0/8"),
             "Allow");
     clients.admin().createUser(clients.broker(), CLERK, "clerk-secret", "Normal");
-    clients.ask("PUT", "/api/v1/users/" + CLERK, "{\"roles\":[\"LOOK\",\"SETTLE\"]}");
+    clients.ask("PUT", "/api/v1/users/" + CLERK, "{\"roles\":[\"LOOK\",\"SETTLE\",\"MAINTAIN\"]}");
   }
 
   private void messages() throws Exception {
@@ -127,7 +128,7 @@ final class StoreContent {
       clients.producer().send(message, clients.queue(ORDERS, i % 2));
     }
     // The client compresses it.
-    clients.producer().send(message(ARCHIVE, "x".repeat(LARGE_BODY)));
+    clients.send(message(ARCHIVE, "x".repeat(LARGE_BODY)));
     clients.ask("PUT", "/api/v1/topics/" + ARCHIVE, "{\"writable\":false,\"ordered\":true}");
     clients
         .admin()
@@ -138,7 +139,7 @@ final class StoreContent {
 
     Message delayed = message(DELAYED, "delayed");
     delayed.setDelayTimeMs(DELAY_MS);
-    clients.producer().send(delayed);
+    clients.send(delayed);
     PullResult pulled = clients.consumer().pull(clients.queue(ORDERS, 0), "*", 0, 1);
     clients
         .consumer()
@@ -152,7 +153,7 @@ final class StoreContent {
   /** Pops two messages, and acknowledges only the second. */
   private void popped() throws Exception {
     for (int i = 0; i < 2; i++) {
-      clients.producer().send(message(POPPED, "popped " + i));
+      clients.send(message(POPPED, "popped " + i));
     }
     SubscriptionGroupConfig group = new SubscriptionGroupConfig();
     group.setGroupName(POPPERS);
@@ -187,15 +188,21 @@ final class StoreContent {
   }
 
   private Map<String, String> half(String name, Message message) throws Exception {
+    return half(clients, remembered, name, message);
+  }
+
+  /** Sends a half message, and remembers the fields of its decision under its name. */
+  static Map<String, String> half(
+      ServerClients clients, Properties remembered, String name, Message message) throws Exception {
     message.setKeys(name);
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_TRANSACTION_PREPARED, "true");
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_PRODUCER_GROUP, ServerClients.GROUP);
-    SendResult sent = clients.producer().send(message);
+    SendResult sent = clients.send(message);
     long address = MessageDecoder.decodeMessageId(sent.getOffsetMsgId()).getOffset();
     Map<String, String> fields =
         Map.of(
             "producerGroup", ServerClients.GROUP,
-            "topic", PAYMENTS,
+            "topic", message.getTopic(),
             "tranStateTableOffset", Long.toString(sent.getQueueOffset()),
             "commitLogOffset", Long.toString(address),
             "fromTransactionCheck", "false",
@@ -207,6 +214,13 @@ final class StoreContent {
 
   private void end(Map<String, String> half, int decision) throws Exception {
     end(clients, half, decision);
+  }
+
+  static Map<String, String> rememberedHalf(Properties remembered, String name) {
+    return remembered.stringPropertyNames().stream()
+        .filter(key -> key.startsWith(name + "."))
+        .collect(
+            Collectors.toMap(key -> key.substring(name.length() + 1), remembered::getProperty));
   }
 
   /** Decides as a producer does. */

@@ -65,7 +65,9 @@ final class StoreReport {
         messages(clients.queue(topic, queue.path("queue").asInt()));
       }
     }
-    facts("topic enqueued", clients.get("/api/v1/topics/enqueued").path("topic"));
+    if (clients.hasIntake()) {
+      facts("topic enqueued", clients.get("/api/v1/topics/enqueued").path("topic"));
+    }
     facts("topic limited", clients.get("/api/v1/topics/limited").path("topic"));
   }
 

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import io.escrowmq.server.process.ServerProcess;
-import java.io.IOException;
-import java.io.Writer;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
@@ -26,7 +24,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Writes the stores that {@link StoredDataIT} opens. {@code ./mq release} runs {@link #main}. Each
  * store takes two minutes, because it waits for two retention passes. The stores on databases need
- * Debian's PostgreSQL and an installed MariaDB, with their dump programs.
+ * Debian's PostgreSQL and an installed MariaDB, with their dump programs. {@link InterruptedStore}
+ * also needs the packaged modules {@code migration} and {@code dev-rocketmq} in the server's source
+ * tree.
  *
  * <p>This command records one engine's store between releases, with the server of a given jar:
  *
@@ -45,15 +45,15 @@ final class StoreWriter {
   public static void main(String[] arguments) {
     AtomicBoolean failed = new AtomicBoolean();
     try (ExecutorService writers = Executors.newCachedThreadPool()) {
-      for (Engine engine : engines().filter(it -> !Files.exists(packed(it))).toList()) {
+      for (String title : titles().filter(it -> !Files.exists(packed(it))).toList()) {
         writers.execute(() -> {
           try {
-            Path scratch = Files.createTempDirectory(Path.of("target"), engine.title() + "-");
-            new StoreWriter().write(engine, scratch.toAbsolutePath());
-            System.err.println("recorded " + engine.title());
+            Path scratch = Files.createTempDirectory(Path.of("target"), title + "-");
+            new StoreWriter().write(title, scratch.toAbsolutePath());
+            System.err.println("recorded " + title);
           } catch (Exception | AssertionError e) {
             failed.set(true);
-            new IllegalStateException("cannot record " + engine.title(), e).printStackTrace();
+            new IllegalStateException("cannot record " + title, e).printStackTrace();
           }
         });
       }
@@ -62,23 +62,31 @@ final class StoreWriter {
     System.exit(failed.get() ? 1 : 0);
   }
 
-  private static Path packed(Engine engine) {
-    return STORES.resolve(engine.title() + ".zip");
+  private static Path packed(String title) {
+    return STORES.resolve(title + ".zip");
   }
 
-  private static Path postgresPrograms() throws IOException {
-    return ReplicatedPostgres.programs()
-        .orElseThrow(() -> new IOException("PostgreSQL is missing: apt-get install postgresql"));
-  }
-
-  static Stream<Engine> engines() {
+  static Stream<String> titles() {
     String wanted = System.getProperty("stores.engine", "");
-    return wanted.isEmpty() ? Stream.of(Engine.values()) : Stream.of(Engine.titled(wanted));
+    return wanted.isEmpty()
+        ? Stream.concat(
+            Stream.of(Engine.values()).map(Engine::title), Stream.of(InterruptedStore.TITLE))
+        : Stream.of(wanted.split(",", -1));
   }
 
   @ParameterizedTest
-  @MethodSource("engines")
-  void write(Engine engine, @TempDir Path scratch) throws Exception {
+  @MethodSource("titles")
+  void write(String title, @TempDir Path scratch) throws Exception {
+    Files.createDirectories(STORES);
+    if (title.equals(InterruptedStore.TITLE)) {
+      try (ReplicatedPostgres postgres =
+          new ReplicatedPostgres(DatabaseDumps.postgresPrograms(), false)) {
+        new InterruptedStore(scratch, postgres.primaryUrl("mq")).write();
+      }
+      PackedStore.pack(scratch, packed(title));
+      return;
+    }
+    Engine engine = Engine.titled(title);
     if (engine == Engine.MARIADB) {
       try (DevMariaDb mariaDb = DevMariaDb.start()) {
         write(engine, scratch, mariaDb.url("mq"));
@@ -90,7 +98,8 @@ final class StoreWriter {
       return;
     }
     // The embedded PostgreSQL has no pg_dump, and an installed one refuses a newer server.
-    try (ReplicatedPostgres postgres = new ReplicatedPostgres(postgresPrograms(), false)) {
+    try (ReplicatedPostgres postgres =
+        new ReplicatedPostgres(DatabaseDumps.postgresPrograms(), false)) {
       write(engine, scratch, postgres.primaryUrl("mq"));
     }
   }
@@ -103,40 +112,38 @@ final class StoreWriter {
     intake.create(jar);
     intake.leave("moved");
     intake.leaveWrong();
-    prepare(folder, engine.settings(data, database));
+    prepare(engine, folder, engine.settings(data, database));
     Files.createDirectories(folder.resolve(StoredArchive.BUCKET));
-    ServerProcess server = ServerProcess.startQuickly(jar, data, engine.settings(data, database));
-    try (ServerClients clients = new ServerClients(server)) {
-      Properties remembered = new Properties();
-      // First, so that the delayed messages of StoreContent are still pending at the end.
-      StoredFeature.writeAll(StoredFeature.all(server, clients, folder), remembered);
-      remembered.putAll(new StoreContent(clients).write());
-      try (Writer out = Files.newBufferedWriter(folder.resolve("remembered.properties"))) {
-        remembered.store(out, null);
+    List<ServerClients> brokers = new ArrayList<>();
+    try (ServerProcess server =
+        ServerProcess.startQuickly(jar, data, engine.settings(data, database))) {
+      for (int shard = 0; shard < engine.brokers(); shard++) {
+        ServerClients clients = new ServerClients(server, shard);
+        brokers.add(clients);
+        fill(
+            clients,
+            StoredFeature.all(engine, server, clients, folder),
+            PackedStore.notesOf(folder, shard));
       }
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> clients.get("/api/v1/topics/enqueued").path("messages").asInt() == 1);
-      // A check-back to the producer would change the open transactions after the report.
-      clients.producer().shutdown();
-      Collection<String> report = StoreReport.of(clients);
-      assertThat(report).hasSizeGreaterThan(100);
-      Files.write(folder.resolve("report.txt"), report);
+      for (int shard = 0; shard < engine.brokers(); shard++) {
+        Collection<String> report = StoreReport.of(brokers.get(shard));
+        assertThat(report).hasSizeGreaterThan(100);
+        Files.write(PackedStore.notesOf(folder, shard).resolve("report.txt"), report);
+      }
       if (engine == Engine.COMMITLOG) {
-        backUp(clients);
+        backUp(brokers.get(0));
         Files.move(data.resolve("backups"), scratch.resolve("backups"));
       }
       server.stop();
     } finally {
-      server.close();
+      brokers.forEach(ServerClients::close);
     }
     intake.leave("left");
     if (engine.isOnPostgres()) {
-      dump(database, folder.resolve("dump.sql"));
+      DatabaseDumps.dumpPostgres(database, folder.resolve("dump.sql"));
     } else if (engine == Engine.MARIADB) {
-      dumpMariaDb(database, folder.resolve("dump.sql"));
+      DatabaseDumps.dumpMariaDb(database, folder.resolve("dump.sql"));
     }
-    Files.createDirectories(STORES);
     Files.deleteIfExists(folder.resolve("data.log"));
     Path store = scratch.resolve("store.zip");
     PackedStore.pack(folder, store);
@@ -147,18 +154,52 @@ final class StoreWriter {
       PackedStore.pack(folder, STORES.resolve(StoredDataIT.BACKUP));
     }
     // Last, because main skips an engine whose file exists.
-    Files.move(store, packed(engine));
+    Files.move(store, packed(engine.title()));
   }
 
-  private static void prepare(Path folder, List<String> settings) throws Exception {
+  private static void prepare(Engine engine, Path folder, List<String> settings) throws Exception {
+    runOnEachBroker(
+        engine,
+        folder,
+        settings,
+        (server, clients) ->
+            StoredFeature.prepareAll(StoredFeature.all(engine, server, clients, folder)));
+    settings.addAll(StoredProposal.SETTINGS);
+    runOnEachBroker(
+        engine, folder, settings, (server, clients) -> new StoredProposal(clients).propose());
+  }
+
+  private interface BrokerTask {
+    void run(ServerProcess server, ServerClients clients) throws Exception;
+  }
+
+  private static void runOnEachBroker(
+      Engine engine, Path folder, List<String> settings, BrokerTask task) throws Exception {
     try (ServerProcess server =
-            ServerProcess.startQuickly(ServerProcess.jar(), folder.resolve("data"), settings);
-        ServerClients clients = new ServerClients(server)) {
-      for (StoredFeature feature : StoredFeature.all(server, clients, folder)) {
-        feature.prepare();
+        ServerProcess.startQuickly(ServerProcess.jar(), folder.resolve("data"), settings)) {
+      for (int shard = 0; shard < engine.brokers(); shard++) {
+        try (ServerClients clients = new ServerClients(server, shard)) {
+          task.run(server, clients);
+        }
       }
       server.stop();
     }
+  }
+
+  private static void fill(ServerClients clients, List<StoredFeature> features, Path notes)
+      throws Exception {
+    Properties remembered = new Properties();
+    // First, so that the delayed messages of StoreContent are still pending at the end.
+    StoredFeature.writeAll(features, remembered);
+    remembered.putAll(new StoreContent(clients).write());
+    PackedStore.remember(notes, remembered);
+    if (clients.hasIntake()) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> clients.get("/api/v1/topics/enqueued").path("messages").asInt() == 1);
+    }
+    // A check-back to the producer would change the open transactions after the report.
+    clients.producer().shutdown();
   }
 
   private static void backUp(ServerClients clients) throws Exception {
@@ -169,39 +210,5 @@ final class StoreWriter {
         .until(
             () -> clients.get(backups + "/" + StoredDataIT.BACKUP_NAME).path("state").asString(),
             "FINISHED"::equals);
-  }
-
-  /** The whole database as statements that any connection can execute. */
-  private static void dump(String url, Path file) throws IOException, InterruptedException {
-    String libpq = url.substring("jdbc:".length()).replaceAll("&currentSchema=.*", "");
-    String program = postgresPrograms().resolve("pg_dump").toString();
-    runInto(file, program, "--inserts", "--no-owner", "--no-privileges", "--dbname", libpq);
-  }
-
-  /** Dumps the database with the cluster tables, and the database of the only shard. */
-  private static void dumpMariaDb(String url, Path file) throws IOException, InterruptedException {
-    int port = URI.create(url.substring("jdbc:".length())).getPort();
-    runInto(
-        file,
-        "mariadb-dump",
-        "--no-defaults",
-        "--host=127.0.0.1",
-        "--port=" + port,
-        "--user=root",
-        "--hex-blob",
-        "--skip-comments",
-        "--databases",
-        "mq",
-        "mq_0");
-  }
-
-  private static void runInto(Path file, String... command)
-      throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .redirectOutput(file.toFile())
-            .start();
-    assertThat(process.waitFor()).as("exit status of %s", command[0]).isZero();
   }
 }

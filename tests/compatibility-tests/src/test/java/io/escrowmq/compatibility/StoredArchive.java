@@ -18,7 +18,7 @@ record StoredArchive(ServerClients clients) implements StoredFeature {
   /** The archive's directory in a packed store. */
   static final String BUCKET = "bucket";
 
-  private static final String TOPIC = "tiered";
+  static final String TOPIC = "tiered";
   private static final String TOPIC_PATH = "/api/v1/topics/" + TOPIC;
   private static final String ARCHIVE = "/api/v1/archive";
   private static final List<String> BODIES = List.of("first", "second", "third");
@@ -79,7 +79,7 @@ record StoredArchive(ServerClients clients) implements StoredFeature {
     assertThat(chain.required("damaged")).isEmpty();
   }
 
-  private void awaitArchived(int messages) {
+  void awaitArchived(int messages) {
     await("the upload")
         .atMost(RETENTION_PASS_TIMEOUT)
         .until(

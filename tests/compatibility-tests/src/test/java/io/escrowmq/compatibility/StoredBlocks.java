@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 record StoredBlocks(ServerClients clients) implements StoredFeature {
   static final List<String> SURVIVORS = List.of("GBP 2", "USD 3", "JPY 5");
 
-  private static final String TOPIC = "compacted";
+  static final String TOPIC = "compacted";
 
   @Override
   public String name() {

@@ -8,7 +8,6 @@ import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +17,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
@@ -58,6 +56,11 @@ final class StoredDataIT {
   private static final String MARIADB = Engine.MARIADB.title() + ".zip";
   private static final String RAFT = Engine.RAFT.title() + ".zip";
 
+  /** Stores that CI leaves out, because it opens those of the releases before and after them. */
+  private static final Pattern CAMPAIGN_ONLY =
+      Pattern.compile(
+          "1\\.0\\.0/(commitlog|rocksdb|raft|postgresql|backup)\\.zip|38ff35a/(h2|rocksdb|postgresql-plain|backup)\\.zip");
+
   static List<Path> stores() throws IOException {
     return packed(file -> Stream.of(BACKUP, MARIADB, RAFT).noneMatch(file::endsWith));
   }
@@ -80,9 +83,16 @@ final class StoredDataIT {
           .filter(file -> file.toString().endsWith(".zip"))
           .filter(file -> file.toString().contains(System.getProperty("stores.only", "")))
           .filter(wanted)
+          .filter(file -> isOpenedInThisRun(STORES.relativize(file).toString()))
           .sorted()
           .toList();
     }
+  }
+
+  private static boolean isOpenedInThisRun(String store) {
+    return !CAMPAIGN_ONLY.matcher(store).matches()
+        || Boolean.getBoolean("escrowmq.campaign")
+        || System.getProperty("stores.only") != null;
   }
 
   @ParameterizedTest
@@ -104,13 +114,20 @@ final class StoredDataIT {
     PackedStore.unpack(store, folder);
     Files.writeString(folder.resolve(KEY_FILE), KEY);
     String name = store.getFileName().toString().replace(".zip", "");
+    if (name.equals(InterruptedStore.TITLE)) {
+      try (DevPostgres postgres = DevPostgres.start()) {
+        new IntakeRows(Engine.POSTGRESQL, postgres.url("public")).run(DatabaseDumps.read(folder));
+        new InterruptedStore(folder, postgres.url("mq")).verify();
+      }
+      return;
+    }
     Engine engine = Engine.titled(name);
     if (!engine.isOnPostgres()) {
       check(engine, folder, "");
       return;
     }
     try (DevPostgres postgres = DevPostgres.start()) {
-      new IntakeRows(engine, postgres.url("public")).run(dump(folder));
+      new IntakeRows(engine, postgres.url("public")).run(DatabaseDumps.read(folder));
       check(engine, folder, postgres.url("mq"));
     }
   }
@@ -132,46 +149,24 @@ final class StoredDataIT {
       String url = mariaDb.url("mq");
       try (Connection connection = DriverManager.getConnection(url + "&allowMultiQueries=true");
           Statement statement = connection.createStatement()) {
-        statement.execute(dump(folder));
+        statement.execute(DatabaseDumps.read(folder));
       }
       check(Engine.MARIADB, folder, url);
     }
   }
 
-  /** Without the lines that only {@code psql} understands. */
-  private static String dump(Path folder) throws IOException {
-    try (Stream<String> lines = Files.lines(folder.resolve("dump.sql"))) {
-      return lines.filter(line -> !line.startsWith("\\")).collect(Collectors.joining("\n"));
-    }
-  }
-
   private static void check(Engine engine, Path folder, String database) throws Exception {
     Path data = folder.resolve("data");
-    Properties remembered = new Properties();
-    try (Reader in = Files.newBufferedReader(folder.resolve("remembered.properties"))) {
-      remembered.load(in);
-    }
-    if (Files.exists(data.resolve("backups"))) {
-      remembered.setProperty(StoredFeature.RESTORED, "true");
-    }
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     List<String> settings = engine.settings(data, database);
     Path keys = folder.resolve(KEY_FILE);
     if (Files.exists(keys)) {
       settings.add("--escrowmq.security.encryption-key-file=" + keys);
     }
-    try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
-        ServerClients clients = new ServerClients(server)) {
-      everythingIsThere(clients, Files.readAllLines(folder.resolve("report.txt")));
-      whatWasDueIsDelivered(clients);
-      transactionsAreDecided(clients, remembered);
-      assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2);
-      StoredFeature.verifyAll(
-          StoredFeature.all(server, clients, folder).stream()
-              .filter(it -> !it.startsProcess() || checksSlowFeatures(engine))
-              .toList(),
-          remembered);
-      assertThat(keysInUse(clients)).containsExactly(Files.exists(keys) ? KEY_ID : "plaintext");
+    try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings)) {
+      for (int shard = 0; shard < engine.brokers(); shard++) {
+        checkBroker(engine, server, folder, shard);
+      }
       server.stop();
     }
     if (engine == Engine.COMMITLOG && Files.exists(keys)) {
@@ -184,6 +179,29 @@ final class StoredDataIT {
     }
     IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
     assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
+  }
+
+  private static void checkBroker(Engine engine, ServerProcess server, Path folder, int shard)
+      throws Exception {
+    Path notes = PackedStore.notesOf(folder, shard);
+    Properties remembered = PackedStore.remembered(notes);
+    if (Files.exists(folder.resolve("data").resolve("backups"))) {
+      remembered.setProperty(StoredFeature.RESTORED, "true");
+    }
+    try (ServerClients clients = new ServerClients(server, shard)) {
+      everythingIsThere(clients, Files.readAllLines(notes.resolve("report.txt")));
+      whatWasDueIsDelivered(clients);
+      transactionsAreDecided(clients, remembered);
+      assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2);
+      StoredFeature.verifyAll(
+          StoredFeature.all(engine, server, clients, folder).stream()
+              .filter(it -> !it.startsProcess() || checksSlowFeatures(engine))
+              .toList(),
+          remembered);
+      assertThat(clients.get("/api/v1/transactions").path("transactions")).isEmpty();
+      assertThat(keysInUse(clients))
+          .containsExactly(Files.exists(folder.resolve(KEY_FILE)) ? KEY_ID : "plaintext");
+    }
   }
 
   /** These features store the same rows on every engine, so CI checks them on one engine. */
@@ -204,18 +222,10 @@ final class StoredDataIT {
   }
 
   private static void whatWasDueIsDelivered(ServerClients clients) throws Exception {
-    for (Map.Entry<String, Integer> due :
-        Map.of(
-                StoreContent.DELAYED,
-                1,
-                StoreContent.ENQUEUED,
-                2,
-                "%25RETRY%25" + ServerClients.GROUP,
-                1)
-            .entrySet()) {
-      await(due.getKey())
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> messages(clients, due.getKey()), due.getValue()::equals);
+    awaitMessages(clients, StoreContent.DELAYED, 1);
+    awaitMessages(clients, "%25RETRY%25" + ServerClients.GROUP, 1);
+    if (clients.hasIntake()) {
+      awaitMessages(clients, StoreContent.ENQUEUED, 2);
     }
     assertThat(clients.bodies(StoreContent.DELAYED)).containsExactly("delayed");
     assertThat(new PopClient(clients, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
@@ -228,8 +238,9 @@ final class StoredDataIT {
       throws Exception {
     List<String> before = clients.bodies(StoreContent.PAYMENTS);
     assertThat(before).containsExactly("committed", "joint-committed 0", "joint-committed 1");
-    StoreContent.end(clients, half(remembered, "open"), StoreContent.COMMIT);
-    StoreContent.end(clients, half(remembered, "committed"), StoreContent.COMMIT);
+    StoreContent.end(clients, StoreContent.rememberedHalf(remembered, "open"), StoreContent.COMMIT);
+    StoreContent.end(
+        clients, StoreContent.rememberedHalf(remembered, "committed"), StoreContent.COMMIT);
     StoreContent.commitJoint(clients, remembered.getProperty("joint-open"));
     byHand(clients, remembered.getProperty("open-by-hand.transactionId"), "rollback");
     byHand(clients, remembered.getProperty("parked.transactionId"), "commit");
@@ -237,7 +248,6 @@ final class StoredDataIT {
         .startsWith(before.toArray(String[]::new))
         .endsWith("open", "joint-open 0", "joint-open 1", "parked")
         .hasSize(before.size() + 4);
-    assertThat(clients.get("/api/v1/transactions").path("transactions")).isEmpty();
   }
 
   private static void byHand(ServerClients clients, String key, String decision) throws Exception {
@@ -252,14 +262,6 @@ final class StoredDataIT {
         "POST",
         "/api/v1/transactions/" + handle + "/decision",
         "{\"decision\":\"%s\",\"reason\":\"the journal says so\"}".formatted(decision));
-  }
-
-  private static Map<String, String> half(Properties remembered, String name) {
-    return remembered.stringPropertyNames().stream()
-        .filter(key -> key.startsWith(name + "."))
-        .collect(
-            Collectors.toMap(
-                key -> key.substring(name.length() + 1), key -> remembered.getProperty(key)));
   }
 
   private static List<String> keysInUse(ServerClients clients) throws Exception {
@@ -279,7 +281,7 @@ final class StoredDataIT {
             "apps", new AclClientRPCHook(new SessionCredentials("app", "app-secret")));
     app.setNamesrvAddr(server.nameServer());
     // Clients with the same name would share their connections, even across servers.
-    app.setInstanceName("app-" + server.nameServer());
+    app.setInstanceName("app-" + clients.broker());
     app.setSendMsgTimeout(ServerClients.TIMEOUT_MS);
     app.start();
     try {
@@ -293,7 +295,11 @@ final class StoredDataIT {
     }
   }
 
-  private static int messages(ServerClients clients, String topic) throws Exception {
-    return clients.get("/api/v1/topics/" + topic).path("messages").asInt();
+  private static void awaitMessages(ServerClients clients, String topic, int count) {
+    await(topic)
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> clients.get("/api/v1/topics/" + topic).path("messages").asInt(),
+            it -> it == count);
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.compatibility;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Semaphore;
@@ -48,6 +49,18 @@ interface StoredFeature {
   /** Asserts that the stored data is complete, and that unfinished work continues. */
   void verify(Properties remembered) throws Exception;
 
+  static void prepareAll(List<StoredFeature> features) throws Exception {
+    for (StoredFeature feature : features) {
+      int permits = feature.startsProcess() ? 1 : 0;
+      WRITE_PERMITS.acquire(permits);
+      try {
+        feature.prepare();
+      } finally {
+        WRITE_PERMITS.release(permits);
+      }
+    }
+  }
+
   static void writeAll(List<StoredFeature> features, Properties remembered) throws Exception {
     for (StoredFeature feature : features) {
       int permits = feature.startsProcess() ? 1 : 0;
@@ -72,17 +85,32 @@ interface StoredFeature {
     }
   }
 
-  /** Returns the features of the store in {@code folder}. */
-  static List<StoredFeature> all(ServerProcess server, ServerClients clients, Path folder) {
-    return List.of(
-        new StoredBlocks(clients),
-        new StoredArchive(clients),
-        new StoredQuotas(clients),
-        new StoredLinks(server, clients, folder),
-        new StoredSagas(clients),
-        new StoredBatch(clients),
-        new StoredDevices(server, clients),
-        new StoredStreams(server, clients),
-        new StoredJobs(server, clients));
+  /** Returns the features of one broker of the store in {@code folder}. */
+  static List<StoredFeature> all(
+      Engine engine, ServerProcess server, ServerClients clients, Path folder) {
+    List<StoredFeature> features = new ArrayList<>();
+    if (engine.brokers() == 1) {
+      features.addAll(
+          List.of(
+              new StoredSizeLimit(clients),
+              new StoredBlocks(clients),
+              new StoredArchive(clients),
+              new StoredQuotas(clients),
+              new StoredLinks(server, clients, folder),
+              new StoredSagas(clients),
+              new StoredBatch(clients),
+              new StoredDevices(server, clients),
+              new StoredDeviceExchanges(server, clients),
+              new StoredStreams(server, clients),
+              new StoredJobs(server, clients)));
+    }
+    features.addAll(
+        List.of(
+            new StoredOutbox(clients),
+            new StoredPause(clients),
+            new StoredDeadLetters(clients),
+            new StoredWaitingCommits(clients),
+            new StoredProposal(clients)));
+    return features;
   }
 }

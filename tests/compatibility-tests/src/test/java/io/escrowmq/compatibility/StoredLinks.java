@@ -20,6 +20,8 @@ record StoredLinks(ServerProcess centre, ServerClients clients, Path folder)
   private static final String SECRET = "secret-of-the-shop";
   private static final String UP = "receipts";
   private static final String DOWN = "prices";
+  private static final String COMPACTED = StoredBlocks.TOPIC;
+  private static final String COPIES_COMPACTED = "links.compacted";
 
   @Override
   public String name() {
@@ -31,15 +33,22 @@ record StoredLinks(ServerProcess centre, ServerClients clients, Path folder)
     return true;
   }
 
+  /** The link begins in the first run, so that the next start records the ends of its queues. */
   @Override
-  public void write(Properties remembered) throws Exception {
+  public void prepare() throws Exception {
     clients.createTopic(UP);
     clients.createTopic(DOWN);
     clients.ask(
         "PUT",
         LINK,
-        "{\"up\":[\"%s\"],\"down\":[\"%s\"],\"secret\":\"%s\"}".formatted(UP, DOWN, SECRET));
-    exchange("copied", List.of("copied"), List.of("copied"));
+        "{\"up\":[\"%s\"],\"down\":[\"%s\",\"%s\"],\"secret\":\"%s\"}"
+            .formatted(UP, DOWN, COMPACTED, SECRET));
+    exchange("copied", List.of("copied"), List.of("copied"), true);
+  }
+
+  @Override
+  public void write(Properties remembered) throws Exception {
+    remembered.setProperty(COPIES_COMPACTED, "true");
     clients.send(DOWN, "waiting", "waiting");
     Files.delete(folder.resolve("edge.log"));
   }
@@ -50,18 +59,24 @@ record StoredLinks(ServerProcess centre, ServerClients clients, Path folder)
     JsonNode link = clients.get(LINK);
     assertThat(link.path("queues"))
         .as("%s", link)
+        .filteredOn(it -> !it.path("topic").asString().equals(COMPACTED))
         .map(it -> it.path("topic").asString() + " " + it.path("position"))
         .containsExactlyInAnyOrder(UP + " 1", DOWN + " 1");
 
-    exchange("new", List.of("copied", "new"), List.of("copied", "waiting", "new"));
+    exchange(
+        "new",
+        List.of("copied", "new"),
+        List.of("copied", "waiting", "new"),
+        remembered.containsKey(COPIES_COMPACTED));
     if (!remembered.containsKey(RESTORED)) {
       assertThat(clients.get(LINK).required("problems")).isEmpty();
     }
   }
 
   /** Runs the edge until one more message has been copied in each direction. */
-  private void exchange(String body, List<String> atCentre, List<String> atEdge) throws Exception {
-    try (ServerProcess edge = startEdge();
+  private void exchange(String body, List<String> atCentre, List<String> atEdge, boolean compacted)
+      throws Exception {
+    try (ServerProcess edge = startEdge(compacted ? DOWN + "," + COMPACTED : DOWN);
         ServerClients edgeClients = new ServerClients(edge)) {
       edgeClients.createTopic(UP);
       edgeClients.createTopic(DOWN);
@@ -72,11 +87,16 @@ record StoredLinks(ServerProcess centre, ServerClients clients, Path folder)
       await("the edge's acknowledgement")
           .atMost(TIMEOUT)
           .until(() -> clients.get(LINK), link -> link.required("outbound").asInt() == 0);
+      if (compacted) {
+        await(COMPACTED)
+            .atMost(TIMEOUT)
+            .until(() -> edgeClients.bodies(COMPACTED), clients.bodies(COMPACTED)::equals);
+      }
       edge.stop();
     }
   }
 
-  private ServerProcess startEdge() {
+  private ServerProcess startEdge(String down) {
     return ServerProcess.start(
         folder.resolve("edge"),
         "--escrowmq.site=shop",
@@ -86,6 +106,6 @@ record StoredLinks(ServerProcess centre, ServerClients clients, Path folder)
         "--escrowmq.link.centre.servers=" + centre.nameServer(),
         "--escrowmq.link.centre.secret=" + SECRET,
         "--escrowmq.link.centre.up=" + UP,
-        "--escrowmq.link.centre.down=" + DOWN);
+        "--escrowmq.link.centre.down=" + down);
   }
 }
