@@ -37,14 +37,16 @@ public final class JdbcRetentionTask {
 
   private static final Logger LOG = LoggerFactory.getLogger(JdbcRetentionTask.class);
 
+  /** The state and the start are null for another role's session, such as that of a dump. */
   private static final String BLOCKING_SESSION =
-      "select a.pid, coalesce(a.usename, ''), a.application_name, coalesce(a.state, ''),"
-          + " a.xact_start from pg_locks l join pg_stat_activity a on a.pid = l.pid where l.granted"
+      "select a.pid, coalesce(a.usename, ''), concat_ws(', ', a.application_name, a.state,"
+          + " 'in a transaction since ' || a.xact_start)"
+          + " from pg_locks l join pg_stat_activity a on a.pid = l.pid where l.granted"
           + " and l.locktype = 'relation' and l.relation in ('mq_message'::regclass,"
           + " 'mq_message_key'::regclass, ?::regclass, ?::regclass,"
           + " (select reltoastrelid from pg_class where oid = ?::regclass))"
           + " and a.application_name <> 'escrowmq-writer'"
-          + " order by a.xact_start fetch first 1 rows only";
+          + " order by a.xact_start nulls first fetch first 1 rows only";
 
   private final ReaderPool readerPool;
   private final JobQueue jobs;
@@ -305,13 +307,8 @@ public final class JdbcRetentionTask {
                 handle
                     .select(BLOCKING_SESSION, bucket.messages(), bucket.keys(), bucket.messages())
                     .map((row, _) ->
-                        "session %s of user %s (%s, %s, in a transaction since %s)"
-                            .formatted(
-                                row.getString(1),
-                                row.getString(2),
-                                row.getString(3),
-                                row.getString(4),
-                                row.getString(5)))
+                        "session %s of user %s (%s)"
+                            .formatted(row.getString(1), row.getString(2), row.getString(3)))
                     .findFirst())
             .orElse("a session that has ended meanwhile");
     LOG.warn(
