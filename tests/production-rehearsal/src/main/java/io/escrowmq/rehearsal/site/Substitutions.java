@@ -118,6 +118,8 @@ public final class Substitutions {
     return text.replaceAll(
             "(?<=(retention\\.max-age|decision-retention): )\\S+", retention.toSeconds() + "s")
         + "escrowmq.storage.retention.allow-short: true\n"
+        // By age alone, a partition is sealed only after 2,000 messages.
+        + "escrowmq.storage.jdbc.bucket-bytes: 1MB\n"
         + "escrowmq.storage.jdbc.retention-interval-ms: 5000\n";
   }
 }
