@@ -124,6 +124,21 @@ final class ShardFencingTest {
     assertThat(nodes.getFirst().health().reason()).contains("shutting down");
   }
 
+  @Test
+  void aRefusedRenewalEndsTheLeaseAtOnce() {
+    List<OwnedShard> opened = new CopyOnWriteArrayList<>();
+    whileOpening =
+        shard -> {
+          opened.add(shard);
+          store.place("another server");
+          store.lose(0);
+        };
+
+    manager.start("a:9876");
+
+    assertThat(opened.getFirst().isLeaseValid(time.nanos())).isFalse();
+  }
+
   private void assertRefusesSends() {
     assertThat(SampleSend.send(nodes.getFirst().broker()))
         .failsWithin(AWAIT_TIMEOUT)

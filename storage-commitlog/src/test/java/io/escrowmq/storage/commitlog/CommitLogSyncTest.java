@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Snapshots;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
@@ -17,11 +14,13 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
 import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,24 +99,15 @@ class CommitLogSyncTest {
     assertThat(messagesAfterPowerCut()).isOne();
   }
 
-  /** Like a crash, a snapshot keeps the views only as of their last checkpoint. */
+  /** The views have no write-ahead log, so only an atomic flush keeps them at one log position. */
   @Test
-  void segmentsAreDeletedOnlyAfterACheckpoint() throws IOException {
-    Storage storage =
-        store
-            .settings(it ->
-                it.withRetention(
-                    new RetentionPolicy(Duration.ofDays(1), CommitLogEngine.SEGMENT_BYTES)))
-            .open();
-    for (int i = 0; i < 6; i++) {
-      appendUnsynced(100_000).join();
-    }
-    storage.maintenance().retain();
-    QueueBounds bounds = storage.log().bounds(QUEUE);
-    assertThat(bounds.min()).isPositive();
+  void rocksDbFlushesAllViewsAtomically() throws IOException {
+    store.open();
 
-    try (StorageFixture crashed = new StorageFixture(new CommitLogEngine(), snapshot())) {
-      assertThat(crashed.open().log().bounds(QUEUE)).isEqualTo(bounds);
+    try (Stream<Path> files = Files.list(store.directory().resolve(RecoveredLog.VIEWS))) {
+      assertThat(files.filter(it -> it.getFileName().toString().matches("OPTIONS-[0-9]+")))
+          .isNotEmpty()
+          .allSatisfy(options -> assertThat(options).content().contains("atomic_flush=true"));
     }
   }
 

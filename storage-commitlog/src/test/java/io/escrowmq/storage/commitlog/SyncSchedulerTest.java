@@ -65,6 +65,16 @@ class SyncSchedulerTest {
     assertThat(device.syncs()).isOne();
   }
 
+  @Test
+  void everyBatchThatAClientAwaitsIsSyncedAtOnce() {
+    SubmittedBatch awaited =
+        new SubmittedBatch(
+            new CompletableFuture<>(), List.of(), List.of(), 0, 0, null, true, false, 0);
+
+    assertThat(scheduler.wantsSync(awaited)).isTrue();
+    assertThat(scheduler.wantsSync(awaited)).as("without a deferred sync").isTrue();
+  }
+
   private static SubmittedBatch batch(boolean deferredSync) {
     return new SubmittedBatch(
         new CompletableFuture<>(), List.of(), List.of(), 0, 0, null, deferredSync, deferredSync, 0);

@@ -149,6 +149,18 @@ class GroupTest extends StorageContract {
     }
   }
 
+  @Test
+  void aCheckpointWritesUnsyncedBatchesToTableFiles() {
+    await(
+        storage()
+            .write(new WriteBatch(List.of(appendOf("written")), Optional.of(Durability.WRITTEN))));
+    long before = storage().maintenance().statistics().get("files-bytes");
+
+    storage().maintenance().checkpoint();
+
+    assertThat(storage().maintenance().statistics().get("files-bytes")).isGreaterThan(before);
+  }
+
   /** Writes batches so that they are decided in one group. */
   private List<WriteReceipt> together(WriteBatch... batches) {
     return submitTogether(batches).stream().map(StorageContract::await).toList();

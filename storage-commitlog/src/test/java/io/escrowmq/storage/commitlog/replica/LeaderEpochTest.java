@@ -125,6 +125,16 @@ final class LeaderEpochTest {
     }
   }
 
+  @Test
+  void anEntryOfALaterEpochEndsTheLeadershipBeforeTheMemberIsTold() {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      group.member(1).lead();
+      group.member(0).catchUp();
+
+      assertThat(group.member(0).termStorage().maintenance().health().writable()).isFalse();
+    }
+  }
+
   /** Returns the result of the epoch's first proposal. */
   private CompletableFuture<Void> lead(long epoch) {
     CompletableFuture<Void> result = new CompletableFuture<>();

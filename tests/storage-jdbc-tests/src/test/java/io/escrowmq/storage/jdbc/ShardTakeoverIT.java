@@ -147,6 +147,23 @@ class ShardTakeoverIT {
     assertThat(store.acquire(0, "heir", LONG)).isEmpty();
   }
 
+  @Test
+  void aServerWithoutALeaseDoesNotTakeAnOpenStore() {
+    StorageSettings settings =
+        StorageSettings.defaults(directory)
+            .withOptions(
+                Map.of(
+                    "url",
+                    PostgresServer.preparedUrlFor(directory.resolve("alone")),
+                    "own-timeout-ms",
+                    "0"));
+    try (Storage _ = new JdbcStorageProvider().open(settings, StorageContext.system())) {
+      assertThatThrownBy(
+              () -> new JdbcStorageProvider().open(settings, StorageContext.system()).close())
+          .hasMessageContaining("another server");
+    }
+  }
+
   private void awaitBlockedSession() {
     await()
         .atMost(LONG)
