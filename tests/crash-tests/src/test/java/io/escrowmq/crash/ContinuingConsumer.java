@@ -19,7 +19,9 @@ import org.apache.rocketmq.common.message.MessageExt;
  */
 final class ContinuingConsumer implements AutoCloseable, MessageListenerConcurrently {
 
-  private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("crash-continuing");
+  static final String GROUP = "crash-continuing";
+
+  private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
   private final Map<String, Long> newestBornMs = new ConcurrentHashMap<>();
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private final AtomicLong again = new AtomicLong();

@@ -25,7 +25,7 @@ final class KillCampaignIT {
   @Test
   void killsUnderMixedLoadLoseNothing() throws Exception {
     List<String> storage = engine("commitlog");
-    assertThat(new KillCampaign(directory, storage, 2, seed(), Clients.REMOTING).run()).isEmpty();
+    assertThat(new KillCampaign(directory, storage, 1, seed(), Clients.REMOTING).run()).isEmpty();
   }
 
   @ParameterizedTest

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three servers that replicate, under record batches and single, delayed and transactional
  * messages. In each round the leader of a shard is killed or paused until the others serve its
- * shards, or loses its data. Unlike {@link MachineCampaignIT}, this campaign needs no root and
- * measures no time. {@code -Descrowmq.rounds=100}.
+ * shards, or loses its data; or all members are killed. Unlike {@link MachineCampaignIT}, this
+ * campaign needs no root and measures no time. {@code -Descrowmq.rounds=100}.
  */
 final class ReplicaFaultsIT {
 
@@ -38,22 +40,49 @@ final class ReplicaFaultsIT {
   private final DeliveryChecker verdict = new DeliveryChecker(ledger);
 
   @Test
+  void aKillOfALeaderLosesNothing() throws Exception {
+    try (ReplicatedServers servers = start()) {
+      underLoad(
+          servers,
+          1,
+          () -> {
+            int member = servers.serverOf(0);
+            servers.server(member).kill();
+            servers.awaitServedWithout(member);
+            return "member " + member + " killed";
+          });
+    }
+  }
+
+  @Test
   @Tag("campaign")
   @Timeout(value = 4, unit = TimeUnit.HOURS)
   void faultsOfLeadersLoseNothing() throws Exception {
-    System.out.printf("replica faults: %d rounds, seed %d%n", ROUNDS, seed);
-    try (ReplicatedServers servers =
-        ReplicatedServers.start(
-            directory,
-            ReplicatedServers.MEMBERS,
-            "--escrowmq.transactions.check-first=2s",
-            "--escrowmq.transactions.check-interval=2s",
-            "--escrowmq.transactions.check-max=100000")) {
-      servers.awaitWell();
-      servers.createTopics();
-      underLoad(servers);
+    try (ReplicatedServers servers = start()) {
+      underLoad(servers, ROUNDS, () -> strike(servers));
     }
-    assertThat(verdict.violations()).isEmpty();
+  }
+
+  /** After each restart, the consumer that registers first takes the other's queues for a while. */
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  void killsOfAllMembersLoseNothingAndNoOffsetStepsBack() throws Exception {
+    try (ReplicatedServers servers = start();
+        ContinuingConsumer _ = new ContinuingConsumer(servers.nameServers());
+        ContinuingConsumer _ = new ContinuingConsumer(servers.nameServers());
+        OffsetMonitor offsets = new OffsetMonitor(servers.nameServers())) {
+      underLoad(
+          servers,
+          ROUNDS,
+          () -> {
+            offsets.awaitProgress();
+            servers.killAndRestartAll();
+            offsets.awaitProgress();
+            return "all members killed";
+          });
+      assertThat(offsets.violations()).isEmpty();
+    }
   }
 
   /** The stores keep messages for a minute only, so the final read comes from the archive. */
@@ -61,30 +90,37 @@ final class ReplicaFaultsIT {
   @Tag("campaign")
   @Timeout(value = 4, unit = TimeUnit.HOURS)
   void faultsOfLeadersLeaveNoGapInTheArchive() throws Exception {
-    System.out.printf("archive faults: %d rounds, seed %d%n", ROUNDS, seed);
     try (ReplicatedServers servers =
-        ReplicatedServers.start(
-            directory,
-            ReplicatedServers.MEMBERS,
-            "--escrowmq.transactions.check-first=2s",
-            "--escrowmq.transactions.check-interval=2s",
-            "--escrowmq.transactions.check-max=100000",
+        start(
             "--escrowmq.storage.raft.segment-bytes=64KB",
             "--escrowmq.storage.retention.max-age=60s",
             "--escrowmq.archive.url=file:" + directory.resolve("bucket"),
             "--escrowmq.archive.max-wait=5s")) {
-      servers.awaitWell();
-      servers.createTopics();
-      underLoad(servers);
+      underLoad(servers, ROUNDS, () -> strike(servers));
       assertThat(
               IntStream.range(0, ReplicatedServers.MEMBERS)
                   .mapToObj(it -> servers.server(it).get("/api/v1/cluster")))
           .anyMatch(Pattern.compile("archive-fetched-bytes-total\":[1-9]").asPredicate());
     }
-    assertThat(verdict.violations()).isEmpty();
   }
 
-  private void underLoad(ReplicatedServers servers) throws Exception {
+  private ReplicatedServers start(String... more) {
+    Stream<String> checks =
+        Stream.of(
+            "--escrowmq.transactions.check-first=2s",
+            "--escrowmq.transactions.check-interval=2s",
+            "--escrowmq.transactions.check-max=100000");
+    return ReplicatedServers.start(
+        directory,
+        ReplicatedServers.MEMBERS,
+        Stream.concat(checks, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private void underLoad(ReplicatedServers servers, int rounds, Callable<String> fault)
+      throws Exception {
+    System.out.printf("replica faults: %d rounds, seed %d%n", rounds, seed);
+    servers.awaitWell();
+    servers.createTopics();
     String nameServers = servers.nameServers();
     try (MixedLoad singles = new MixedLoad(nameServers, ledger, seed, SINGLE_PAUSE_MS);
         BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
@@ -93,13 +129,13 @@ final class ReplicaFaultsIT {
       bursts.start();
       CountDownLatch done = new CountDownLatch(1);
       Thread reader = Thread.ofPlatform().daemon().start(() -> verdict.readUntil(live, done));
-      for (int round = 1; round <= ROUNDS; round++) {
+      for (int round = 1; round <= rounds; round++) {
         long target = bursts.acknowledged() + 100 + random.nextInt(400);
         Awaitility.await("sends to be acknowledged")
             .atMost(Duration.ofMinutes(3))
             .pollInterval(Duration.ofMillis(7))
             .until(() -> bursts.acknowledged() > target);
-        System.out.printf("round %d: %s; %s%n", round, strike(servers), ledger.summary());
+        System.out.printf("round %d: %s; %s%n", round, fault.call(), ledger.summary());
       }
       done.countDown();
       reader.join();
@@ -113,6 +149,7 @@ final class ReplicaFaultsIT {
           "replica faults: %s; %d batched; %d violations; seed %d%n",
           ledger.summary(), live.batched(), verdict.violations().size(), seed);
     }
+    assertThat(verdict.violations()).isEmpty();
   }
 
   /** Injects a fault, waits until all members are healthy again, and returns a description. */

@@ -131,6 +131,16 @@ final class ReplicatedServers implements AutoCloseable {
     return member;
   }
 
+  /** Kills all members, restarts them together, and waits until the cluster is healthy. */
+  void killAndRestartAll() {
+    servers.forEach(ServerProcess::kill);
+    servers.stream()
+        .map(it -> CompletableFuture.runAsync(it::restart, Thread.ofPlatform()::start))
+        .toList()
+        .forEach(CompletableFuture::join);
+    awaitWell();
+  }
+
   /** Waits until a member serves the shard, and returns that member. */
   int serverOf(int shard) {
     Pattern serving =

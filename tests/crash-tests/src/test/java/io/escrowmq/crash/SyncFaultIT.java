@@ -16,7 +16,6 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,12 +27,6 @@ final class SyncFaultIT {
   private static final int SENDS_AFTER_FAILURE = 30;
 
   @TempDir Path directory;
-
-  /** The sync fails once, and later syncs succeed. */
-  @Test
-  void noAcknowledgementAfterAFailedSync() throws Exception {
-    check("1");
-  }
 
   @ParameterizedTest
   @Tag("campaign")

@@ -63,6 +63,34 @@ final class ApplicationKillsIT {
             new Setup(false, true));
   }
 
+  /**
+   * The payer dies between the commits of its database and its message. The payee has the same name
+   * and database, and so answers the check-back.
+   */
+  @Test
+  void aPaymentThatWasCommittedJustBeforeAKillArrivesOnce(EscrowServer server) throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      BankApplicationLauncher tellers = new BankApplicationLauncher(directory);
+      String url = database.url("once");
+      Bank payer = new Bank(List.of("payer", "payee"), "once", url, server.address(), tellers);
+      Bank payee = new Bank(List.of("payee", "payer"), "once", url, server.address(), tellers);
+      payer.open(Step.COMMITTED, 10);
+      try {
+        assertThat(payer.end()).succeedsWithin(END);
+      } finally {
+        payer.kill();
+      }
+
+      payee.open(Step.NEVER, 1);
+      try {
+        payee.payNoMore();
+        await().atMost(END).untilAsserted(() -> assertArrived(server, payer, payee));
+      } finally {
+        payee.kill();
+      }
+    }
+  }
+
   /** If the applications have the same name, each gets check-backs for the other's transactions. */
   @Test
   @Tag("campaign")

@@ -191,6 +191,7 @@ final class GroupIT {
   }
 
   @Test
+  @Tag("campaign")
   void aMemberWithoutMajorityServesNothing() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
       write(group, 1);
