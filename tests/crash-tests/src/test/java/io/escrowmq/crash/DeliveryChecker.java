@@ -131,9 +131,16 @@ final class DeliveryChecker {
    */
   void checkReread(String nameServer, VisibleLog live) throws Exception {
     try (VisibleLog again = new VisibleLog(nameServer, "again")) {
-      for (String topic : TOPICS) {
-        again.readMore(topic);
-      }
+      // A shard may be returning to its preferred server, and is then briefly missing from routes.
+      Awaitility.await("all queues to be read again")
+          .atMost(Duration.ofMinutes(5))
+          .ignoreExceptions()
+          .until(() -> {
+            for (String topic : TOPICS) {
+              again.readMore(topic);
+            }
+            return again.queues().keySet().containsAll(live.queues().keySet());
+          });
       live.queues()
           .forEach((queue, seen) -> {
             List<VisibleLog.Seen> now = again.queues().getOrDefault(queue, List.of());

@@ -79,6 +79,7 @@ final class ReplicaFaultsIT {
             offsets.awaitProgress();
             servers.killAndRestartAll();
             offsets.awaitProgress();
+            assertThat(offsets.violations()).isEmpty();
             return "all members killed";
           });
       assertThat(offsets.violations()).isEmpty();
