@@ -82,6 +82,7 @@ public final class Bench {
                              blocked, dead-letters, delayed, due, connections
                              client: only both (the first part) or official (the second)
         --n N                growth: initial size, followed by 10 and 100 times that size (default: depends on the scenario; queues: at most 40)
+        --sizes 2            growth: omits the initial size
         --log-gb N           start: size of the log before the SIGKILL (default 10)
         --secured yes        client, transactions, delay: the EscrowMQ server requires authentication, and clients sign their requests
         --durability LEVEL   client, transactions, delay, light, http, mqtt: durable (default) or written

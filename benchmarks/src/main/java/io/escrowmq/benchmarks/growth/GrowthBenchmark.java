@@ -14,7 +14,7 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 
 /**
  * Measures how the server's costs scale with the number of entities. Each scenario runs on a fresh
- * server at three sizes, each ten times the previous size.
+ * server at two or three sizes, each ten times the previous size.
  */
 public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, long lengthNanos) {
 
@@ -22,6 +22,7 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
       "topics,queues,groups,members,key,keys,open-transactions,transactions,backlog,"
           + "blocked,dead-letters,delayed,due,connections";
 
+  private static final int MAX_SIZES = 3;
   private static final int SAMPLE_INTERVALS = 5;
 
   public GrowthBenchmark(BenchmarkSetup setup) {
@@ -31,9 +32,13 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
         TimeUnit.SECONDS.toNanos(setup.number("seconds", 1)));
   }
 
-  /** Returns whether all scenarios named in the options exist. */
+  /** Returns whether all scenarios named in the options exist, and the number of sizes is valid. */
   public boolean hasValidOptions() {
-    return List.of(ALL.split(",", -1)).containsAll(scenarioNames);
+    return List.of(ALL.split(",", -1)).containsAll(scenarioNames) && sizeCount() >= 2 && sizeCount() <= MAX_SIZES;
+  }
+
+  private int sizeCount() {
+    return setup.number("sizes", MAX_SIZES);
   }
 
   /** Runs the scenarios and returns whether every cost stays within its growth limit. */
@@ -73,7 +78,7 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     try (GrowthServer server = new GrowthServer(setup.folder("growth"), settings);
         GrowthScenario scenario = createScenario(scenarioName, server)) {
       int first = setup.number("n", scenario.firstSize());
-      List<Integer> sizes = List.of(first, 10 * first, 100 * first);
+      List<Integer> sizes = List.of(first, 10 * first, 100 * first).subList(MAX_SIZES - sizeCount(), MAX_SIZES);
       scenario.warmUp();
       setup.out().println("\n" + ScalingResult.heading(scenario.title(), sizes));
       List<ScalingResult> rows = rows(scenario, server, sizes);
