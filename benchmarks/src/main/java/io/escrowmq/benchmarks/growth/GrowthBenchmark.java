@@ -34,7 +34,9 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
 
   /** Returns whether all scenarios named in the options exist, and the number of sizes is valid. */
   public boolean hasValidOptions() {
-    return List.of(ALL.split(",", -1)).containsAll(scenarioNames) && sizeCount() >= 2 && sizeCount() <= MAX_SIZES;
+    return List.of(ALL.split(",", -1)).containsAll(scenarioNames)
+        && sizeCount() >= 2
+        && sizeCount() <= MAX_SIZES;
   }
 
   private int sizeCount() {
@@ -78,7 +80,8 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     try (GrowthServer server = new GrowthServer(setup.folder("growth"), settings);
         GrowthScenario scenario = createScenario(scenarioName, server)) {
       int first = setup.number("n", scenario.firstSize());
-      List<Integer> sizes = List.of(first, 10 * first, 100 * first).subList(MAX_SIZES - sizeCount(), MAX_SIZES);
+      List<Integer> sizes =
+          List.of(first, 10 * first, 100 * first).subList(MAX_SIZES - sizeCount(), MAX_SIZES);
       scenario.warmUp();
       setup.out().println("\n" + ScalingResult.heading(scenario.title(), sizes));
       List<ScalingResult> rows = rows(scenario, server, sizes);

@@ -79,8 +79,7 @@ final class StoreWriter {
   void write(String title, @TempDir Path scratch) throws Exception {
     Files.createDirectories(STORES);
     if (title.equals(InterruptedStore.TITLE)) {
-      try (ReplicatedPostgres postgres =
-          new ReplicatedPostgres(DatabaseDumps.postgresPrograms(), false)) {
+      try (ReplicatedPostgres postgres = new ReplicatedPostgres(DatabaseDumps.postgresPrograms())) {
         new InterruptedStore(scratch, postgres.primaryUrl("mq")).write();
       }
       PackedStore.pack(scratch, packed(title));
@@ -98,8 +97,7 @@ final class StoreWriter {
       return;
     }
     // The embedded PostgreSQL has no pg_dump, and an installed one refuses a newer server.
-    try (ReplicatedPostgres postgres =
-        new ReplicatedPostgres(DatabaseDumps.postgresPrograms(), false)) {
+    try (ReplicatedPostgres postgres = new ReplicatedPostgres(DatabaseDumps.postgresPrograms())) {
       write(engine, scratch, postgres.primaryUrl("mq"));
     }
   }

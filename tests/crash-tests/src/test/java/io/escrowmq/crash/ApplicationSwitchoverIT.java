@@ -42,7 +42,7 @@ final class ApplicationSwitchoverIT {
   void onPostgres() throws Throwable {
     Optional<Path> programs = ReplicatedPostgres.programs();
     Assumptions.assumeTrue(programs.isPresent(), "needs PostgreSQL's own programs");
-    try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get(), false)) {
+    try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get())) {
       Supplier<String> url = () -> database.url() + "&targetServerType=primary";
       assertRecovers(url, url, database::switchOverKeepingSessions);
     }

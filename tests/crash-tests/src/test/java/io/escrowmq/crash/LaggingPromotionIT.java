@@ -96,7 +96,7 @@ final class LaggingPromotionIT {
       System.out.println("left out: LaggingPromotionIT needs Debian's package postgresql");
     }
     Assumptions.assumeTrue(programs.isPresent(), "needs PostgreSQL's own programs");
-    return new ReplicatedPostgres(programs.get(), false);
+    return new ReplicatedPostgres(programs.get());
   }
 
   private void run(ReplicatedPostgres database, List<ServerProcess> servers, int rounds)

@@ -38,7 +38,7 @@ final class SwitchoverCampaignIT {
   void onPostgres(int servers) throws Exception {
     Optional<Path> programs = ReplicatedPostgres.programs();
     assumeInstalled(programs.isPresent(), "Debian's package postgresql");
-    try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get(), false)) {
+    try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get())) {
       run(
           "postgres",
           database.url(),

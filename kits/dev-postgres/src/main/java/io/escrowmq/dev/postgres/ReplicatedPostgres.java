@@ -20,8 +20,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL primary and its synchronous or asynchronous standby, from the packages installed on
- * this machine. Failover uses PostgreSQL's own tools, as an administrator would. Not thread-safe.
+ * A PostgreSQL primary and its asynchronous standby, from the packages installed on this machine.
+ * Failover uses PostgreSQL's own tools, as an administrator would. Not thread-safe.
  */
 public final class ReplicatedPostgres implements AutoCloseable {
 
@@ -32,12 +32,10 @@ public final class ReplicatedPostgres implements AutoCloseable {
   private final Path programs;
   private final Path home;
   private final List<Integer> ports = List.of(freePort(), freePort());
-  private final boolean synchronous;
   private int primary;
 
   /** Starts both servers, and waits until the standby has caught up. */
-  public ReplicatedPostgres(Path programs, boolean synchronous) throws Exception {
-    this.synchronous = synchronous;
+  public ReplicatedPostgres(Path programs) throws Exception {
     this.programs = programs;
     this.home = Path.of(run("mktemp", "-d", "-t", "postgres-XXXXXX").strip());
     run(program("initdb"), "-D", data(0), "-U", "postgres", "-A", "trust", "-E", "UTF8");
@@ -112,7 +110,7 @@ public final class ReplicatedPostgres implements AutoCloseable {
 
   /**
    * Changes the roles without losing a commit. The former primary restarts as a standby, which ends
-   * its sessions, and applies nothing until {@link #addStandby}. Needs an asynchronous standby.
+   * its sessions, and applies nothing until {@link #addStandby}.
    */
   public void switchOver() throws Exception {
     int former = primary;
@@ -148,9 +146,6 @@ public final class ReplicatedPostgres implements AutoCloseable {
   private void promote() throws Exception {
     primary = 1 - primary;
     run(program("pg_ctl"), "-D", data(primary), "-w", "promote");
-    // Otherwise the new primary would wait for a synchronous standby, which does not exist yet.
-    sql("alter system reset synchronous_standby_names");
-    sql("select pg_reload_conf()");
   }
 
   /** Recreates the former primary as the standby, and waits until it replicates. */
@@ -171,19 +166,15 @@ public final class ReplicatedPostgres implements AutoCloseable {
         "-c",
         "fast");
     start(standby);
-    if (synchronous) {
-      sql("alter system set synchronous_standby_names = '*'");
-      sql("select pg_reload_conf()");
-    }
     String state = "select sync_state from pg_stat_replication where state = 'streaming'";
-    await("a standby", () -> sql(state).equals(synchronous ? "sync" : "async"));
+    await("a standby", () -> sql(state).equals("async"));
   }
 
   private void start(int server) throws Exception {
     // Syncing each new standby's files takes seconds, and only processes are killed.
     String options =
-        "-p %s -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=%s"
-            .formatted(ports.get(server), synchronous ? "on" : "off");
+        "-p %s -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off"
+            .formatted(ports.get(server));
     run(
         program("pg_ctl"),
         "-D",
