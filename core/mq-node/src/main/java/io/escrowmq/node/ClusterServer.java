@@ -396,7 +396,6 @@ public final class ClusterServer implements RunningServer {
 
   @Override
   public NodeHealth health() {
-    ClusterView view = leaseManager.view();
     Map<String, Boolean> listening = new LinkedHashMap<>();
     nameServerProtocols.forEach(protocol ->
         listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
@@ -404,70 +403,7 @@ public final class ClusterServer implements RunningServer {
       return new NodeHealth(
           false, "the server is shutting down", "Start it again.", StorageHealth.UP, listening);
     }
-    if (!view.error().isEmpty()) {
-      StorageHealth down =
-          new StorageHealth(
-              StorageHealth.State.DOWN,
-              "the shared store is not responding: " + view.error(),
-              view.remedy());
-      return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
-    }
-    for (OwnedShard shard : leaseManager.owned()) {
-      EscrowNode node = nodeOf(shard.shard());
-      if (node != null && !node.health().canSend()) {
-        NodeHealth health = node.health();
-        return new NodeHealth(
-            false,
-            "shard " + shard.shard() + ": " + health.reason(),
-            health.remedy(),
-            health.storage(),
-            listening);
-      }
-    }
-    return clusterHealth(view, listening);
-  }
-
-  /** Leaves out the problems of archives, which each broker reports for itself. */
-  private Optional<StorageHealth> degradedShard() {
-    return localNodes()
-        .map(node -> node.health().storage())
-        .filter(health -> health.state() == StorageHealth.State.DEGRADED)
-        .filter(health ->
-            archives().values().stream()
-                .flatMap(archive -> archive.problems().stream())
-                .noneMatch(problem -> problem.remedy().equals(health.remedy())))
-        .findFirst();
-  }
-
-  private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
-    List<Integer> unserved =
-        view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
-    Optional<String> refusal = leaseManager.unreadableShards().refusal();
-    if (refusal.isPresent()) {
-      StorageHealth outdated =
-          new StorageHealth(StorageHealth.State.DEGRADED, refusal.get(), StoreFeatures.REMEDY);
-      return new NodeHealth(
-          unserved.size() < view.shards().size(),
-          outdated.reason(),
-          outdated.remedy(),
-          outdated,
-          listening);
-    }
-    if (unserved.isEmpty()) {
-      StorageHealth storage =
-          replicaTroubles().stream()
-              .findFirst()
-              .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.text(), it.remedy()))
-              .or(this::degradedShard)
-              .orElse(StorageHealth.UP);
-      return new NodeHealth(true, storage.reason(), storage.remedy(), storage, listening);
-    }
-    return new NodeHealth(
-        unserved.size() < view.shards().size(),
-        "no server serves shards " + unserved,
-        "Wait a few seconds for a server to take them over. If none does, check the server logs.",
-        StorageHealth.UP,
-        listening);
+    return new ClusterHealthCheck(this, leaseManager, this::nodeOf).evaluate(listening);
   }
 
   @Override

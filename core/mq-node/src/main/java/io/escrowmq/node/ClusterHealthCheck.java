@@ -1,0 +1,97 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.StorageHealth;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Derives a running cluster server's health from the shared store and the shards. Never blocks. */
+final class ClusterHealthCheck {
+  private final ClusterServer server;
+  private final ShardLeaseManager leaseManager;
+  private final IntFunction<@Nullable EscrowNode> nodeOf;
+
+  ClusterHealthCheck(
+      ClusterServer server,
+      ShardLeaseManager leaseManager,
+      IntFunction<@Nullable EscrowNode> nodeOf) {
+    this.server = server;
+    this.leaseManager = leaseManager;
+    this.nodeOf = nodeOf;
+  }
+
+  /** Returns the health; {@code listening} has the state of each protocol. */
+  NodeHealth evaluate(Map<String, Boolean> listening) {
+    ClusterView view = leaseManager.view();
+    if (!view.error().isEmpty()) {
+      StorageHealth down =
+          new StorageHealth(
+              StorageHealth.State.DOWN,
+              "the shared store is not responding: " + view.error(),
+              view.remedy());
+      return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
+    }
+    for (OwnedShard shard : leaseManager.owned()) {
+      EscrowNode node = nodeOf.apply(shard.shard());
+      if (node != null && !node.health().canSend()) {
+        NodeHealth health = node.health();
+        return new NodeHealth(
+            false,
+            "shard " + shard.shard() + ": " + health.reason(),
+            health.remedy(),
+            health.storage(),
+            listening);
+      }
+    }
+    return clusterHealth(view, listening);
+  }
+
+  /** Leaves out the problems of archives, which each broker reports for itself. */
+  private Optional<StorageHealth> degradedShard() {
+    return leaseManager.owned().stream()
+        .map(shard -> nodeOf.apply(shard.shard()))
+        .filter(Objects::nonNull)
+        .map(node -> node.health().storage())
+        .filter(health -> health.state() == StorageHealth.State.DEGRADED)
+        .filter(health ->
+            server.archives().values().stream()
+                .flatMap(archive -> archive.problems().stream())
+                .noneMatch(problem -> problem.remedy().equals(health.remedy())))
+        .findFirst();
+  }
+
+  private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
+    List<Integer> unserved =
+        view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
+    Optional<String> refusal = leaseManager.unreadableShards().refusal();
+    if (refusal.isPresent()) {
+      StorageHealth outdated =
+          new StorageHealth(StorageHealth.State.DEGRADED, refusal.get(), StoreFeatures.REMEDY);
+      return new NodeHealth(
+          unserved.size() < view.shards().size(),
+          outdated.reason(),
+          outdated.remedy(),
+          outdated,
+          listening);
+    }
+    if (unserved.isEmpty()) {
+      StorageHealth storage =
+          server.replicaTroubles().stream()
+              .findFirst()
+              .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.text(), it.remedy()))
+              .or(this::degradedShard)
+              .orElse(StorageHealth.UP);
+      return new NodeHealth(true, storage.reason(), storage.remedy(), storage, listening);
+    }
+    return new NodeHealth(
+        unserved.size() < view.shards().size(),
+        "no server serves shards " + unserved,
+        "Wait a few seconds for a server to take them over. If none does, check the server logs.",
+        StorageHealth.UP,
+        listening);
+  }
+}
