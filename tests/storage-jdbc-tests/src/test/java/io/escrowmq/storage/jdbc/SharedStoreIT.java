@@ -69,7 +69,7 @@ class SharedStoreIT extends JdbcSharedStoreContract {
             try (ResultSet waiting =
                 turn.executeQuery(
                     "select count(*) from pg_stat_activity where application_name ="
-                        + " 'escrowmq-schema' and query like 'select pg_try_advisory_lock%'")) {
+                        + " 'escrowmq-schema' and query like '%advisory%'")) {
               return waiting.next() && waiting.getInt(1) == 4;
             }
           });
