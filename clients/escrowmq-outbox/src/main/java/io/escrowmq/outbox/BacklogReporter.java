@@ -3,7 +3,6 @@ package io.escrowmq.outbox;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,8 @@ final class BacklogReporter {
       boolean backlog = dispatcher.hasBacklog() || !problem.isEmpty();
       running =
           context
-              .call(() -> report(leases, backlog, problem))
+              .call(() -> backlog ? admin.count() : OutboxAdmin.Counts.NONE)
+              .thenCompose(counts -> report(leases, counts, problem))
               .whenComplete((done, failure) -> {
                 if (failure != null) {
                   log.debug("outbox {}: a report has failed", context.name(), failure);
@@ -52,22 +52,17 @@ final class BacklogReporter {
   }
 
   private CompletableFuture<Void> report(
-      Map<String, Lease> leases, boolean backlog, String problem) {
-    try {
-      OutboxAdmin.Counts counts = backlog ? admin.count() : OutboxAdmin.Counts.NONE;
-      Report report =
-          new Report(
-              context.name(),
-              counts.waitingRows(),
-              counts.oldestAge().toMillis(),
-              counts.rejectedRows(),
-              problem);
-      return CompletableFuture.allOf(
-          leases.entrySet().stream()
-              .map(lease -> brokers.report(lease.getKey(), lease.getValue(), report))
-              .toArray(CompletableFuture<?>[]::new));
-    } catch (SQLException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+      Map<String, Lease> leases, OutboxAdmin.Counts counts, String problem) {
+    Report report =
+        new Report(
+            context.name(),
+            counts.waitingRows(),
+            counts.oldestAge().toMillis(),
+            counts.rejectedRows(),
+            problem);
+    return CompletableFuture.allOf(
+        leases.entrySet().stream()
+            .map(lease -> brokers.report(lease.getKey(), lease.getValue(), report))
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

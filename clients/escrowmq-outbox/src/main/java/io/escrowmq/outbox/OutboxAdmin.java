@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.outbox.RowStore.Filter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,6 +69,19 @@ final class OutboxAdmin {
     }
   }
 
+  Counts countUpTo(long id) throws SQLException {
+    try (RelayConnection connection = new RelayConnection(dataSource)) {
+      String all = connection.dialect().committed(table.name());
+      return countsOf(totalsOf(connection, all + " where id <= " + id));
+    }
+  }
+
+  <T> T withStore(RelayConnection.SqlFunction<RowStore, T> statements) throws SQLException {
+    try (RelayConnection connection = new RelayConnection(dataSource)) {
+      return statements.apply(new RowStore(connection, table));
+    }
+  }
+
   private Totals totalsOf(RelayConnection connection, String from) throws SQLException {
     String sql =
         """
@@ -125,14 +139,16 @@ final class OutboxAdmin {
    * @param messageId null for all rejected rows
    */
   int resolve(@Nullable String messageId, String decision) throws SQLException {
-    try (RelayConnection connection = new RelayConnection(dataSource)) {
-      RowStore store = new RowStore(connection, table);
+    return resolveAll(messageId == null ? Filter.ALL : Filter.message(messageId), decision);
+  }
 
+  int resolveAll(Filter filter, String decision) throws SQLException {
+    return withStore(store -> {
       int resolved = 0;
       long afterId = 0;
       List<RowId> rows;
       do {
-        rows = store.ids(RowStates.REJECTED, afterId, messageId);
+        rows = store.ids(RowStates.REJECTED, afterId, filter);
         for (int from = 0; from < rows.size(); from += RowStore.MAX_PAGE_ROWS) {
           int to = Math.min(rows.size(), from + RowStore.MAX_PAGE_ROWS);
           resolved += store.resolve(rows.subList(from, to), decision);
@@ -141,6 +157,6 @@ final class OutboxAdmin {
       } while (rows.size() == RowStore.MAX_LISTED_IDS);
       lastLargeCount = null;
       return resolved;
-    }
+    });
   }
 }

@@ -9,6 +9,7 @@ import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,11 +21,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +40,9 @@ import org.slf4j.LoggerFactory;
 public final class OutboxRelay implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
   private static final long DRAIN_TIMEOUT_MS = 2_000;
-  private static final long CLOSE_TIMEOUT_MS = 5_000;
+  private static final long MAX_DRAIN_WITH_TAKEOVER_MS = 6_000;
+  private static final long STOP_TIMEOUT_MS = 3_000;
+  private static final long FLUSH_POLL_MS = 20;
   private static final long STATUS_TIMEOUT_MS = 2_000;
   private static final long MAX_STATUS_AGE_MS = 1_000;
 
@@ -61,19 +65,24 @@ public final class OutboxRelay implements AutoCloseable {
   private final RelayStateMachine stateMachine;
   private final Thread thread;
   private volatile boolean closed;
+  private volatile long drainEndMs;
   private volatile OutboxAdmin.Counts counts = OutboxAdmin.Counts.NONE;
   private volatile long countedAtMs = -MAX_STATUS_AGE_MS;
   private volatile long countStartedAtMs = Integer.MIN_VALUE;
   private volatile Future<?> counting = CompletableFuture.completedFuture(true);
 
   private OutboxRelay(
-      String name, DataSource dataSource, OutboxTable table, OutboxBrokers brokers) {
+      String name,
+      DataSource dataSource,
+      OutboxTable table,
+      OutboxBrokers brokers,
+      boolean active) {
     this.context =
         new RelayContext(
             PropertyCodec.checked("the relay's name", name), ClientClock.SYSTEM, calls);
     this.connection = new RelayConnection(dataSource);
     this.admin = new OutboxAdmin(dataSource, table, ClientClock.SYSTEM);
-    long holder = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+    long holder = active ? new SecureRandom().nextLong(1, Long.MAX_VALUE) : RelayLease.NO_HOLDER;
     this.stateMachine = new RelayStateMachine(brokers, connection, table, admin, holder, context);
     this.thread = DaemonThreads.factory("outbox-" + name).newThread(this::run);
   }
@@ -88,14 +97,24 @@ public final class OutboxRelay implements AutoCloseable {
    */
   public static OutboxRelay start(
       String name, DataSource dataSource, OutboxTable table, EscrowClient client) {
-    return start(name, dataSource, table, new RemoteOutboxBrokers(client));
+    return start(name, dataSource, table, new RemoteOutboxBrokers(client), true);
   }
 
   static OutboxRelay start(
-      String name, DataSource dataSource, OutboxTable table, OutboxBrokers brokers) {
-    OutboxRelay relay = new OutboxRelay(name, dataSource, table, brokers);
+      String name,
+      DataSource dataSource,
+      OutboxTable table,
+      OutboxBrokers brokers,
+      boolean active) {
+    OutboxRelay relay = new OutboxRelay(name, dataSource, table, brokers, active);
     relay.thread.start();
     return relay;
+  }
+
+  /** Like {@link #start}, but the relay never takes the lease: another process sends the rows. */
+  public static OutboxRelay startPassive(
+      String name, DataSource dataSource, OutboxTable table, EscrowClient client) {
+    return start(name, dataSource, table, new RemoteOutboxBrokers(client), false);
   }
 
   /** Returns the name that the relay was started with. */
@@ -109,6 +128,38 @@ public final class OutboxRelay implements AutoCloseable {
    */
   public void wake() {
     stateMachine.wake();
+  }
+
+  /**
+   * Waits until the relay of any instance has sent the rows that were committed before this call.
+   * Does not wait for rows that stay rejected, or for the rows behind them.
+   *
+   * @param timeout after a killed holder, the takeover needs 3 seconds of it
+   * @return the number of these rows that remain in the table
+   */
+  public long flush(Duration timeout) throws SQLException {
+    long startMs = context.nowMs();
+    return awaitSent(() -> TimeUnit.MILLISECONDS.convert(timeout) - (context.nowMs() - startMs));
+  }
+
+  private long awaitSent(LongSupplier remainingMs) throws SQLException {
+    LongSupplier queryTimeoutMs = () -> Math.max(STATUS_TIMEOUT_MS, remainingMs.getAsLong());
+    long lastId = query(() -> admin.withStore(RowStore::maxId), queryTimeoutMs.getAsLong());
+    Future<Integer> retry = stateMachine.retryRejected();
+    while (true) {
+      boolean retried = retry.isDone();
+      OutboxAdmin.Counts left = query(() -> admin.countUpTo(lastId), queryTimeoutMs.getAsLong());
+      long rows = left.waitingRows() + left.rejectedRows();
+      boolean stuck =
+          retried && left.rejectedRows() > 0 && left.waitingRows() == left.blockedRows();
+      if (rows == 0 || stuck || remainingMs.getAsLong() <= 0) {
+        return rows;
+      }
+      wake();
+      // A backlog is counted less often, because the count reads every row.
+      long pauseMs = Math.min(remainingMs.getAsLong(), FLUSH_POLL_MS + rows / 100);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+    }
   }
 
   /**
@@ -177,7 +228,7 @@ public final class OutboxRelay implements AutoCloseable {
     }
     countStartedAtMs = context.nowMs();
     counting =
-        submit(() -> {
+        context.call(() -> {
           try {
             counts = admin.count();
             return counts;
@@ -197,7 +248,7 @@ public final class OutboxRelay implements AutoCloseable {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit must be at least 1, not " + limit);
     }
-    return resultOf(submit(() -> admin.rejected(limit)), Long.MAX_VALUE);
+    return query(() -> admin.rejected(limit), Long.MAX_VALUE);
   }
 
   /**
@@ -224,7 +275,7 @@ public final class OutboxRelay implements AutoCloseable {
   }
 
   private int resolve(@Nullable String messageId, String decision) throws SQLException {
-    int rows = resultOf(submit(() -> admin.resolve(messageId, decision)), Long.MAX_VALUE);
+    int rows = query(() -> admin.resolve(messageId, decision), Long.MAX_VALUE);
     log.info(
         "outbox {}: the request to {} {} applies to {} rejected messages",
         name(),
@@ -234,13 +285,8 @@ public final class OutboxRelay implements AutoCloseable {
     return rows;
   }
 
-  /** Uses another thread, because a data source may join the transaction of the calling thread. */
-  private <T> Future<T> submit(Callable<T> statements) {
-    try {
-      return calls.submit(statements);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(new SQLException("the relay is closed", e));
-    }
+  private <T> T query(Callable<T> statements, long timeoutMs) throws SQLException {
+    return resultOf(context.call(statements), timeoutMs);
   }
 
   private static <T> T resultOf(Future<T> future, long timeoutMs) throws SQLException {
@@ -259,9 +305,8 @@ public final class OutboxRelay implements AutoCloseable {
   private void run() {
     try (connection) {
       runWhile(() -> !closed);
-      long deadlineMs = context.nowMs() + DRAIN_TIMEOUT_MS;
       context.wake();
-      runWhile(() -> stateMachine.isBusy() && context.nowMs() < deadlineMs);
+      runWhile(() -> stateMachine.isBusy() && context.nowMs() < drainEndMs);
       stateMachine.resign();
     } catch (SQLException | InterruptedException e) {
       log.warn(
@@ -291,18 +336,43 @@ public final class OutboxRelay implements AutoCloseable {
   }
 
   /**
-   * Sends waiting rows for up to 2 seconds, and frees the lease. The remaining rows stay in the
-   * table for the next relay. Returns within 5 seconds. Close the client and the pool afterwards.
+   * Flushes for up to 2 seconds, or 6 if the holder of the lease was killed, and frees the lease.
+   * Logs the number of rows that remain for the next relay. Close the client and the pool
+   * afterwards.
    */
   @Override
   public void close() {
+    if (!closed) {
+      drain();
+    }
     closed = true;
     context.signal();
     try {
-      thread.join(CLOSE_TIMEOUT_MS);
+      thread.join(STOP_TIMEOUT_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     thread.interrupt();
+  }
+
+  private void drain() {
+    long startMs = context.nowMs();
+    drainEndMs = startMs + DRAIN_TIMEOUT_MS;
+    try {
+      long rows = awaitSent(() -> remainingDrainMs(startMs + MAX_DRAIN_WITH_TAKEOVER_MS));
+      if (rows > 0) {
+        log.warn(
+            "outbox {}: {} unsent messages remain in the table for another relay", name(), rows);
+      }
+    } catch (SQLException e) {
+      log.warn("outbox {}: unsent messages may remain: {}", name(), RelayContext.describe(e));
+    }
+  }
+
+  /** The wait for a takeover does not count, unless the relay is failing. */
+  private long remainingDrainMs(long latestMs) {
+    long endMs = Math.max(drainEndMs, stateMachine.leaseVacantAtMs() + DRAIN_TIMEOUT_MS);
+    return Math.min(stateMachine.problem() == null ? endMs : drainEndMs, latestMs)
+        - context.nowMs();
   }
 }

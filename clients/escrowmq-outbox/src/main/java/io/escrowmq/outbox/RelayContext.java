@@ -4,14 +4,15 @@ import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /** Connects the relay's single-threaded logic to time and to other threads. Thread-safe. */
 final class RelayContext {
@@ -40,9 +41,21 @@ final class RelayContext {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
   }
 
-  /** Runs a blocking call on another thread. */
-  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
-    return CompletableFuture.completedFuture(call).thenComposeAsync(Supplier::get, executor);
+  /** Uses another thread, because a data source may block, or join the caller's transaction. */
+  <T> CompletableFuture<T> call(Callable<T> statements) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      executor.execute(() -> {
+        try {
+          result.complete(statements.call());
+        } catch (Throwable e) {
+          result.completeExceptionally(e);
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(new SQLException("the relay is closed", e));
+    }
+    return result;
   }
 
   /** Returns the future, whose completion causes a step of the relay. */

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class RelayLease {
   static final long RENEWAL_INTERVAL_MS = 1_000;
   static final long TIMEOUT_MS = 3_000;
+  static final long NO_HOLDER = 0;
 
   private static final String LEASE = "lease";
   private static final String HELD = "name = '" + LEASE + "' and holder = ? and epoch = ?";
-  private static final long NO_HOLDER = 0;
 
   private final RelayConnection connection;
   private final String table;
@@ -33,6 +33,7 @@ final class RelayLease {
   private final Set<String> registeredBrokers = new HashSet<>();
   private volatile Map<String, Entry> entries = Map.of();
   private long unchangedSinceMs;
+  private volatile long vacantAtMs;
   private long epoch;
   private long highestEpoch;
   private long heartbeat;
@@ -54,7 +55,7 @@ final class RelayLease {
   /**
    * Creates a lease that is not held.
    *
-   * @param holder a random number other than 0
+   * @param holder a random number; {@link #NO_HOLDER} for a relay that never takes the lease
    */
   RelayLease(RelayConnection connection, OutboxTable table, long holder, RelayContext context) {
     this.connection = connection;
@@ -67,6 +68,9 @@ final class RelayLease {
   boolean tryAcquire() throws SQLException {
     Entry before = entries.get(LEASE);
     load();
+    if (holder == NO_HOLDER) {
+      return false;
+    }
     Entry current = entries.get(LEASE);
     if (current == null) {
       insertIfAbsent(LEASE, newSource());
@@ -76,9 +80,11 @@ final class RelayLease {
     if (!current.equals(before)) {
       unchangedSinceMs = context.nowMs();
     }
-    if (current.holder() != NO_HOLDER
-        && current.holder() != holder
-        && context.nowMs() - unchangedSinceMs < TIMEOUT_MS) {
+    boolean foreign = current.holder() != NO_HOLDER && current.holder() != holder;
+    if (!foreign || before == null || current.equals(before)) {
+      vacantAtMs = context.nowMs();
+    }
+    if (foreign && context.nowMs() - unchangedSinceMs < TIMEOUT_MS) {
       return false;
     }
     epoch = Math.max(highestEpoch, current.epoch()) + 1;
@@ -112,6 +118,11 @@ final class RelayLease {
             heartbeat);
     heartbeat++;
     return rows == 1 + registeredBrokers.size();
+  }
+
+  /** Returns when {@link #tryAcquire} last saw no sign of another live holder. Thread-safe. */
+  long vacantAtMs() {
+    return vacantAtMs;
   }
 
   long heartbeat() {

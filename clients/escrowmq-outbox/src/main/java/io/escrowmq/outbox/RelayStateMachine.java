@@ -5,6 +5,7 @@ import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class RelayStateMachine {
   private final RowStore store;
   private final RelayLease lease;
   private final BacklogReporter reporter;
+  private final RejectedRowRetrier retrier;
   private final RelayContext context;
   private volatile @Nullable RowDispatcher dispatcher;
   private volatile @Nullable String problem;
@@ -47,6 +49,7 @@ final class RelayStateMachine {
     this.store = new RowStore(connection, table);
     this.lease = new RelayLease(connection, table, holder, context);
     this.reporter = new BacklogReporter(brokers, admin, context);
+    this.retrier = new RejectedRowRetrier(brokers, admin, context);
     this.context = context;
   }
 
@@ -77,6 +80,9 @@ final class RelayStateMachine {
     RowDispatcher current = dispatcher;
     if (current != null && lease.renew()) {
       current.poll();
+      if (current.hasRejected()) {
+        retrier.retryIfDue();
+      }
     } else if (lease.tryAcquire()) {
       dispatcher = new RowDispatcher(brokers, store, lease, context);
       lastContactMs = context.nowMs();
@@ -152,6 +158,14 @@ final class RelayStateMachine {
     } else {
       lease.sources().forEach(brokers::wake);
     }
+  }
+
+  Future<Integer> retryRejected() {
+    return retrier.retry();
+  }
+
+  long leaseVacantAtMs() {
+    return lease.vacantAtMs();
   }
 
   boolean isLeader() {

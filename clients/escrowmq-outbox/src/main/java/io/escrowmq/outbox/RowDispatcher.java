@@ -282,6 +282,10 @@ final class RowDispatcher {
                 .anyMatch(session -> session.isAppending() || hasSendableRows(session)));
   }
 
+  boolean hasRejected() {
+    return router.hasRejected();
+  }
+
   /** Whether rows may be waiting for more than the next batch. */
   boolean hasBacklog() {
     return scanner.hasBacklog()

@@ -45,7 +45,7 @@ final class RowReleaser {
       // In this order, because an operator may resolve the last rejected row in between.
       boolean rejected = store.hasRows(RowStates.REJECTED);
       boolean resolved = store.hasRows(RowStates.RESOLVED);
-      unread = resolved ? store.ids(RowStates.RESOLVED, 0, null) : List.of();
+      unread = resolved ? store.ids(RowStates.RESOLVED, 0, RowStore.Filter.ALL) : List.of();
       router.setHasRejected(rejected || resolved);
       mayHaveOrphans = !rejected && !resolved;
     }
@@ -61,7 +61,7 @@ final class RowReleaser {
    */
   boolean releaseOrphans() throws SQLException {
     if (mayHaveOrphans && orphans.isEmpty()) {
-      orphans = store.ids(RowStates.BLOCKED, 0, null);
+      orphans = store.ids(RowStates.BLOCKED, 0, RowStore.Filter.ALL);
       mayHaveOrphans = !orphans.isEmpty();
     }
     if (orphans.isEmpty()) {

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -27,11 +26,30 @@ final class RowStore {
   /** The largest result of {@link #ids}, which occupies about 4 MB. */
   static final int MAX_LISTED_IDS = 100_000;
 
+  /** The reasons that name a missing topic or permission. Brokers send no code with a refusal. */
+  private static final String IS_RETRIABLE =
+      "(reason like 'topic % does not exist%' or reason like 'user %')";
+
   private static final int MAX_INLINE_BODY_BYTES = 8 << 10;
   private static final int MAX_REASON_CHARACTERS = 1_000;
 
   private final RelayConnection connection;
   private final String table;
+
+  /** Returns further SQL conditions, and adds their parameters. */
+  interface Filter {
+    Filter ALL = values -> "";
+
+    String condition(List<@Nullable Object> values);
+
+    static Filter message(String id) {
+      return values -> " and " + in("message_id", List.of(id), values);
+    }
+
+    static Filter retriable(List<String> topics) {
+      return values -> " and " + IS_RETRIABLE + " and " + in("topic", topics, values);
+    }
+  }
 
   RowStore(RelayConnection connection, OutboxTable table) {
     this.connection = connection;
@@ -63,22 +81,30 @@ final class RowStore {
   /**
    * Returns the first rows above an id in all states with a prefix, in the order of ids. The
    * database sorts all rows of these states, so one call returns many pages.
-   *
-   * @param messageId null for all messages
    */
-  List<RowId> ids(String prefix, long afterId, @Nullable String messageId) throws SQLException {
+  List<RowId> ids(String prefix, long afterId, Filter filter) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>(List.of(afterId));
     // The additions keep optimizers away from the primary key, which has the rows of all states.
     String sql =
         "select id, nonce from "
             + dialect().byState(table)
             + " where "
             + RowStates.startsWith(prefix)
-            + " and id + 0 > ? and message_id = coalesce(?, message_id) order by id + 0"
+            + " and id + 0 > ?"
+            + filter.condition(values)
+            + " order by id + 0"
             + dialect().limit(MAX_LISTED_IDS);
+    return connection.query(sql, values, row -> new RowId(row.getLong(1), row.getLong(2)));
+  }
+
+  /** Returns up to one page of the topics with rows that {@link Filter#retriable} selects. */
+  List<String> retriableTopics() throws SQLException {
+    String sql =
+        "select distinct topic from %s where %s and %s order by topic"
+            .formatted(
+                dialect().byState(table), RowStates.startsWith(RowStates.REJECTED), IS_RETRIABLE);
     return connection.query(
-        sql,
-        Arrays.<@Nullable Object>asList(afterId, messageId),
-        row -> new RowId(row.getLong(1), row.getLong(2)));
+        sql + dialect().limit(MAX_PAGE_ROWS), List.of(), row -> row.getString(1));
   }
 
   /**

@@ -27,6 +27,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile List<String> names = List.of("a");
   final Set<String> down = Collections.synchronizedSet(new HashSet<>());
   final Set<String> missingTopics = Collections.synchronizedSet(new HashSet<>());
+  final Set<String> deniedTopics = Collections.synchronizedSet(new HashSet<>());
   final Set<String> unavailableTopics = Collections.synchronizedSet(new HashSet<>());
   final Set<String> unwritableTopics = Collections.synchronizedSet(new HashSet<>());
   final Set<String> refusedBodies = Collections.synchronizedSet(new HashSet<>());
@@ -87,7 +88,7 @@ final class FakeBrokers implements OutboxBrokers {
     return CompletableFuture.supplyAsync(
         () -> {
           if (missingTopics.contains(topic)) {
-            throw refusal(ProtocolCodes.NO_TOPIC, "no topic " + topic);
+            throw refusal(ProtocolCodes.NO_TOPIC, "topic " + topic + " does not exist");
           }
           if (unwritableTopics.contains(topic)) {
             throw refusal(ProtocolCodes.NO_PERMISSION, "not writable");
@@ -105,6 +106,16 @@ final class FakeBrokers implements OutboxBrokers {
                           all.size())),
                   0);
         },
+        network);
+  }
+
+  @Override
+  public CompletableFuture<List<String>> acceptedTopics(List<String> topics) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            topics.stream()
+                .filter(it -> !missingTopics.contains(it) && !deniedTopics.contains(it))
+                .toList(),
         network);
   }
 
@@ -144,6 +155,8 @@ final class FakeBrokers implements OutboxBrokers {
           for (int index = 0; index < messages.size(); index++) {
             if (refusedBodies.contains(bodyOf(messages.get(index)))) {
               refusals.add(new Refusal(index, true, "illegal body"));
+            } else if (deniedTopics.contains(messages.get(index).topic())) {
+              refusals.add(new Refusal(index, true, "user bank may not Pub"));
             } else if (throttledTopics.contains(messages.get(index).topic())) {
               refusals.add(new Refusal(index, false, "throttled"));
             }

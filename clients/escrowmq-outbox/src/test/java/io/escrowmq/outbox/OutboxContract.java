@@ -204,6 +204,32 @@ abstract class OutboxContract {
     assertThat(brokers.bodies()).containsExactly("0a", "2a", "0b", "0c", "1b", "0d");
   }
 
+  @Test
+  void resendsRejectedRowsInOrderOnceTheirTopicOrPermissionExists() throws Exception {
+    brokers.names = List.of("a", "b");
+    brokers.missingTopics.add("t");
+    brokers.deniedTopics.add("denied");
+    brokers.refusedBodies.add("illegal");
+    database.send(Outgoing.to("denied", "illegal"));
+    for (String number : List.of("1", "2")) {
+      database.send(keyed("0", "created " + number));
+      database.send(Outgoing.to("denied", "granted " + number).orderedBy("1"));
+    }
+    relay.run(200);
+    brokers.refusedBodies.clear();
+    assertThat(relay.machine.retryRejected().get()).isZero();
+
+    brokers.missingTopics.clear();
+    database.send(keyed("0", "created 3"));
+    relay.run(7_000);
+    assertThat(brokers.bodies()).containsExactly("created 1", "created 2", "created 3");
+    brokers.deniedTopics.clear();
+    relay.run(12_000);
+    assertThat(brokers.bodiesAt("b")).containsExactly("granted 1", "granted 2");
+    assertThat(relay.admin.rejected(9)).extracting("reason").containsExactly("illegal body");
+    assertThat(relay.admin.countUpTo(Long.MAX_VALUE)).isEqualTo(relay.admin.count());
+  }
+
   /** Too slow to repeat on every database in every build. */
   void assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
     List<String> bodies = IntStream.range(0, 2_200).mapToObj(Integer::toString).toList();

@@ -180,13 +180,14 @@ class RelaySimulationTest {
 
     private void changeFaults() throws SQLException {
       String topic = "t" + random.nextInt(2);
-      switch (random.nextInt(9)) {
+      switch (random.nextInt(10)) {
         case 0 -> relays.set(random.nextInt(3), newRelay());
         case 1 -> brokers.down.add(ALL_BROKERS.get(random.nextInt(3)));
         case 2 -> brokers.missingTopics.add(topic);
         case 3 -> brokers.unavailableTopics.add(topic);
         case 4 -> brokers.throttledTopics.add(topic);
         case 5 -> operator.resolve(null, RowStates.RESEND);
+        case 6 -> brokers.missingTopics.clear();
         default -> repair();
       }
     }

@@ -181,4 +181,18 @@ class RelayStateMachineTest {
     relay.run(31_000);
     assertThat(brokers.bodies()).containsExactlyInAnyOrderElementsOf(states);
   }
+
+  /** A closing relay extends its wait only while the lease appears vacant. */
+  @Test
+  void aLeaseAppearsVacantOnlyWithoutHeartbeats() throws Exception {
+    SteppedRelay other = new SteppedRelay(database, brokers);
+    for (int second = 0; second < 3; second++) {
+      relay.step(1_000);
+      other.step(1_000);
+    }
+    assertThat(relay.machine.leaseVacantAtMs()).isEqualTo(1_000);
+    assertThat(other.machine.leaseVacantAtMs()).isEqualTo(1_000);
+    other.step(1_000);
+    assertThat(other.machine.leaseVacantAtMs()).isEqualTo(4_000);
+  }
 }

@@ -124,6 +124,12 @@ public interface OutboxBrokers {
   CompletableFuture<Route> route(String topic);
 
   /**
+   * Returns those of the topics that have a route, and whose brokers all grant the permission to
+   * send. Stores no message.
+   */
+  CompletableFuture<List<String>> acceptedTopics(List<String> topics);
+
+  /**
    * Durably fences all older epochs, and all earlier appends of this lease. The claim has succeeded
    * if the result {@linkplain Position#isHeldBy is held by} the lease. Otherwise the broker has a
    * higher epoch, or the same epoch with another holder, and nothing has changed.

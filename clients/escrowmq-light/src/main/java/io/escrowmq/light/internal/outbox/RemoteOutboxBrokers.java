@@ -27,6 +27,9 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
       Set.of(
           ProtocolCodes.NOT_SUPPORTED, ProtocolCodes.MESSAGE_ILLEGAL, ProtocolCodes.SYSTEM_ERROR);
 
+  /** No relay claims this lease, so a broker fences its appends after checking the permissions. */
+  private static final Lease UNCLAIMED = new Lease("permission-check", 1, "none");
+
   private final Wire wire;
 
   /** The sources with a wake-up in flight. The value is true if another wake-up must follow. */
@@ -51,6 +54,40 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
   public CompletableFuture<Route> route(String topic) {
     return wire.listedWriteQueues(topic)
         .thenApply(queues -> properties -> targetOf(properties, queues));
+  }
+
+  @Override
+  public CompletableFuture<List<String>> acceptedTopics(List<String> topics) {
+    List<CompletableFuture<Boolean>> answers = topics.stream().map(this::accepts).toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done ->
+            IntStream.range(0, topics.size())
+                .filter(index -> answers.get(index).join())
+                .mapToObj(topics::get)
+                .toList());
+  }
+
+  private CompletableFuture<Boolean> accepts(String topic) {
+    return wire.listedWriteQueues(topic)
+        .thenCompose(queues ->
+            queues.stream()
+                .map(QueueName::broker)
+                .distinct()
+                .map(broker -> permits(broker, topic))
+                .reduce((first, second) -> first.thenCombine(second, Boolean::logicalAnd))
+                .orElseGet(() -> CompletableFuture.completedFuture(false)))
+        .exceptionally(failure -> false);
+  }
+
+  private CompletableFuture<Boolean> permits(String broker, String topic) {
+    ByteBuffer empty = ByteBuffer.allocate(0);
+    Message message = new Message(topic, OutboundRequest.ANY_QUEUE, 0, "", empty);
+    OutboundRequest request =
+        request(ProtocolCodes.OUTBOX_APPEND, UNCLAIMED)
+            .with("sequence", Long.MAX_VALUE)
+            .withBody(OutboxCodec.encodeBatch(empty, List.of(message)));
+    return ask(broker, request, "checking the permission for topic " + topic, HANDLED_CODES)
+        .thenApply(response -> response.field("result").equals("POSITION"));
   }
 
   private static Target targetOf(String properties, List<QueueName> queues) {
