@@ -7,6 +7,7 @@ import io.escrowmq.spring.Outbox;
 import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -17,13 +18,19 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 
-/** The beans for declared topics, Spring Modulith and Kotlin coroutines. */
+/** The beans for declared topics, Flyway, Spring Modulith and Kotlin coroutines. */
 @Configuration(proxyBeanMethods = false)
 class IntegrationsConfiguration {
   @Bean
   @ConditionalOnMissingBean
   DeclaredTopics escrowDeclaredTopics(Outbox outbox, ObjectProvider<EscrowTopic> topics) {
     return new DeclaredTopics(outbox, topics.stream().toList());
+  }
+
+  @Bean
+  @ConditionalOnClass(name = "org.flywaydb.core.Flyway")
+  static BeanPostProcessor escrowFlywayLocationSelector() {
+    return new FlywayLocationSelector();
   }
 
   @Configuration(proxyBeanMethods = false)
