@@ -11,9 +11,9 @@ JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=a
 # Objects that survive two collections are long-lived here, and copying them again would only lengthen the pauses.
 # A server without a collection for a minute runs one, which returns unused heap to the operating system.
 SERVER_FLAGS="$JAVA_FLAGS -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=60000"
-# G1 marks the heap when 60 % of it is old, and then leaves 60 % free. With its defaults, G1 marks a small heap after every third
-# collection, and each marking includes a pause of 20 ms.
-SERVER_FLAGS="$SERVER_FLAGS -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=60 -XX:MinHeapFreeRatio=60"
+# G1 marks the heap when 60 % of it is old, and then leaves 60 % free (see StartupHeapShrinker). With its defaults, G1 marks a small
+# heap after every third collection, and each marking includes a pause of 20 ms.
+SERVER_FLAGS="$SERVER_FLAGS -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=60"
 # Only on Linux: huge pages save a tenth of the CPU time per transactional message, and trimming returns the native memory that the
 # JIT compiler and RocksDB have freed.
 [ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=5000"
@@ -97,12 +97,50 @@ install_java() {
 
 # ---- running -------------------------------------------------------------------------------------
 
+# subject_of OPTION: sets subject to the name of a JVM option. Options that can contradict each other share a name.
+subject_of() {
+  case "$1" in
+    -XX:+UseSerialGC|-XX:+UseParallelGC|-XX:+UseG1GC|-XX:+UseZGC|-XX:+UseShenandoahGC) subject=collector ;;
+    -XX:*TenuringThreshold=*) subject=tenuring ;;
+    -XX:AOTCache=*|-XX:SharedArchiveFile=*|-Xshare:*) subject=class-cache ;;
+    -Xms*) subject=InitialHeapSize ;;
+    *) subject=${1#-XX:}; subject=${subject#[+-]}; subject=${subject%%=*} ;;
+  esac
+}
+
+# is_chosen OPTION: whether the subject of an option -X... is in the list $chosen.
+is_chosen() {
+  case "$1" in -X*) subject_of "$1" ;; *) return 1 ;; esac
+  case "$chosen" in *" $subject "*) ;; *) return 1 ;; esac
+}
+
+# larger_size SIZE SIZE: prints the larger of two sizes such as 512m and 2G.
+larger_size() {
+  awk -v a="$1" -v b="$2" '
+    function bytes(size) { return size * 1024 ^ index("kmgt", tolower(substr(size, length(size)))) }
+    BEGIN { print (bytes(a) < bytes(b) ? b : a) }'
+}
+
 # java_exec HEAP ARGS...: replaces this process, so signals and the exit status are Java's own.
+# JAVA_FLAGS and the JVM options in ARGS are defaults: each is omitted if the user has an option on its subject.
 java_exec() {
   heap=$1; shift
+  chosen=' '
+  for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MQ_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
+    subject_of "$option"
+    chosen="$chosen$subject "
+    [ "$subject" != InitialHeapSize ] || [ "$heap" = "${MQ_HEAP:-}" ] || heap=$(larger_size "$heap" "${option##*[s=]}")
+  done
+  defaults=''
+  for option in $JAVA_FLAGS; do is_chosen "$option" || defaults="$defaults $option"; done
+  for option; do
+    shift
+    case "$option" in -jar|-cp) chosen='' ;; esac
+    is_chosen "$option" || set -- "$@" "$option"
+  done
   export MQ_COMMAND
   # shellcheck disable=SC2086
-  exec "$JAVA_HOME/bin/java" $JAVA_FLAGS "-Xmx$heap" ${MQ_JAVA_OPTS:-} "$@"
+  exec "$JAVA_HOME/bin/java" $defaults "-Xmx$heap" ${MQ_JAVA_OPTS:-} "$@"
 }
 
 # Creates the class cache (JEP 483), which shortens the server's start and its first responses. A warm-up run in a scratch directory

@@ -1,6 +1,7 @@
 package io.escrowmq.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -22,14 +23,23 @@ final class StartupHeapShrinker {
    */
   private static final long MAX_USED_BYTES = 128L << 20;
 
+  /** With less free heap after a marking, G1 soon marks again, and each marking has a pause. */
+  private static final int DEFAULT_MIN_FREE_PERCENT = 60;
+
   private StartupHeapShrinker() {}
 
-  /** Runs one full collection, if the collector is G1 and the heap's size is not fixed. */
+  /**
+   * With G1, sets the minimum of free heap, and runs one full collection unless the heap's size is
+   * fixed.
+   */
   static void shrink() {
     HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     Runtime runtime = Runtime.getRuntime();
-    if (!Boolean.parseBoolean(value(vm, "UseG1GC"))
-        || Long.parseLong(value(vm, "MinHeapSize")) >= runtime.totalMemory()
+    if (!Boolean.parseBoolean(value(vm, "UseG1GC"))) {
+      return;
+    }
+    vm.setVMOption(MIN_FREE, minFreePercent(vm.getVMOption(MIN_FREE), vm.getVMOption(MAX_FREE)));
+    if (Long.parseLong(value(vm, "MinHeapSize")) >= runtime.totalMemory()
         || survivedBytes(ManagementFactory.getMemoryPoolMXBeans()) > MAX_USED_BYTES) {
       return;
     }
@@ -51,6 +61,17 @@ final class StartupHeapShrinker {
       vm.setVMOption(MAX_FREE, maxFree);
       vm.setVMOption(MIN_FREE, minFree);
     }
+  }
+
+  /**
+   * Returns the default minimum, unless the operator has set another one or a lower maximum. As an
+   * option of the launcher, the default would prevent a start with such a maximum.
+   */
+  static String minFreePercent(VMOption min, VMOption max) {
+    return min.getOrigin() == VMOption.Origin.DEFAULT
+            && Integer.parseInt(max.getValue()) >= DEFAULT_MIN_FREE_PERCENT
+        ? Integer.toString(DEFAULT_MIN_FREE_PERCENT)
+        : min.getValue();
   }
 
   /** Omits eden, whose garbage depends on the time since the last collection. */

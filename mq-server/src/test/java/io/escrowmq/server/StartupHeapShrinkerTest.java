@@ -3,6 +3,7 @@ package io.escrowmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -11,6 +12,8 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StartupHeapShrinkerTest {
 
@@ -24,6 +27,16 @@ final class StartupHeapShrinkerTest {
     StartupHeapShrinker.shrink(vm);
 
     assertThat(ratios()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEFAULT, 70, 60", "DEFAULT, 50, 40", "ENVIRON_VAR, 70, 40"})
+  void theDefaultMinimumYieldsToTheOperator(VMOption.Origin origin, String max, String expected) {
+    assertThat(
+            StartupHeapShrinker.minFreePercent(
+                new VMOption("MinHeapFreeRatio", "40", true, origin),
+                new VMOption("MaxHeapFreeRatio", max, true, VMOption.Origin.VM_CREATION)))
+        .isEqualTo(expected);
   }
 
   @Test

@@ -42,19 +42,25 @@ final class ContainerImage {
    */
   private static final String USER = "10001:10001";
 
+  /** Unlike arguments, the options in this file yield to those of {@code JDK_JAVA_OPTIONS}. */
+  private static final String TUNING_FILE = HOME + "/lib/jvm.flags";
+
+  private static final List<String> TUNING =
+      List.of(
+          "MaxTenuringThreshold=1",
+          "G1PeriodicGCInterval=60000",
+          "-G1UseAdaptiveIHOP",
+          "InitiatingHeapOccupancyPercent=60",
+          "+UseTransparentHugePages",
+          "TrimNativeHeapInterval=5000");
+
   private static final List<String> COMMAND =
       List.of(
           RUNTIME + "/bin/java",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:+UseCompactObjectHeaders",
-          "-XX:MaxTenuringThreshold=1",
-          "-XX:G1PeriodicGCInterval=60000",
-          "-XX:-G1UseAdaptiveIHOP",
-          "-XX:InitiatingHeapOccupancyPercent=60",
-          "-XX:MinHeapFreeRatio=60",
-          "-XX:+UseTransparentHugePages",
-          "-XX:TrimNativeHeapInterval=5000",
+          "-XX:Flags=" + TUNING_FILE,
           "-XX:+ExitOnOutOfMemoryError",
           "-XX:MaxRAMPercentage=40",
           "-XX:AOTCache=" + START_CACHE,
@@ -100,6 +106,7 @@ final class ContainerImage {
         USER);
     FileEntriesLayer.Builder programs = FileEntriesLayer.builder().setName("programs");
     add(programs, layout.folder(), HOME);
+    add(programs, Files.write(scratch.resolve("jvm.flags"), TUNING), TUNING_FILE);
     try {
       JibContainerBuilder image = base == null ? Jib.fromScratch() : Jib.from(TarImage.at(base));
       describe(image, layout)

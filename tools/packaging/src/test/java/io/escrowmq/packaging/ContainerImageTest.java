@@ -32,6 +32,10 @@ final class ContainerImageTest {
     JsonNode config = entries(alone).get("config.json").path("config");
     assertThat(config.path("User").asString()).isEqualTo("10001:10001");
     assertThat(config.at("/Entrypoint/0").asString()).isEqualTo("/opt/escrowmq/runtime/bin/java");
+    assertThat(config.path("Entrypoint").toString())
+        .as("arguments would override JDK_JAVA_OPTIONS")
+        .contains("-XX:Flags=")
+        .doesNotContain("HeapFreeRatio", "InitiatingHeapOccupancyPercent");
     assertThat(config.path("Volumes").has("/var/lib/escrowmq")).isTrue();
 
     JsonNode upon = entries(image(alone, "upon.tar")).get("manifest.json").get(0).path("Layers");

@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the installed launcher script in the cases that need no jars. */
 final class InstalledCommandIT {
@@ -118,5 +121,32 @@ final class InstalledCommandIT {
     assertThat(unknown.printed()).contains("unknown option --dta");
     Run missing = Commands.run(Commands.java(), mq.toString(), "server", "--config", "none.yaml");
     assertThat(missing.printed()).contains("none.yaml cannot be read");
+  }
+
+  /** With {@code -version}, the JVM checks its options and exits before it needs the jar. */
+  @ParameterizedTest
+  @CsvSource({
+    "server, MQ_JAVA_OPTS, -XX:MaxHeapFreeRatio=50, MaxHeapFreeRatio, 50",
+    "server, JAVA_TOOL_OPTIONS, -Xmaxf0.5, MaxHeapFreeRatio, 50",
+    "server, JDK_JAVA_OPTIONS, -XX:InitiatingHeapOccupancyPercent=30, InitiatingHeapOccupancyPercent, 30",
+    "server, JAVA_TOOL_OPTIONS, -XX:+G1UseAdaptiveIHOP, G1UseAdaptiveIHOP, true",
+    "server, MQ_JAVA_OPTS, -XX:+UseParallelGC -XX:InitialTenuringThreshold=5, InitialTenuringThreshold, 5",
+    "server, MQ_JAVA_OPTS, -Xms32m, MaxHeapSize, 1073741824",
+    "server, MQ_JAVA_OPTS, -Dunrelated=true, InitiatingHeapOccupancyPercent, 60",
+    "server --small, MQ_JAVA_OPTS, -XX:+UseG1GC, UseG1GC, true",
+    "status, MQ_JAVA_OPTS, -Xms256m, MaxHeapSize, 268435456"
+  })
+  void aDefaultYieldsToTheUsersJvmOption(
+      String command, String variable, String options, String flag, String value) throws Exception {
+    Map<String, String> variables = new HashMap<>(Commands.java());
+    variables.put("MQ_FAST_START", "no");
+    variables.put(variable, options);
+    variables.merge("MQ_JAVA_OPTS", " -XX:+PrintFlagsFinal -version", String::concat);
+    Run run = Commands.run(variables, "sh", "-c", "\"$0\" " + command, mq.toString());
+    assertThat(run.code()).as(run.printed()).isZero();
+    assertThat(run.printed().lines().filter(line -> line.contains(" " + flag + " ")))
+        .singleElement()
+        .asString()
+        .contains("= " + value + " ");
   }
 }
