@@ -131,7 +131,6 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
     try {
       requireDecodable(args);
       CommandLine line = command instanceof Cli root ? root.parser(args) : new CommandLine(command);
-      line.setExpandAtFiles(false); // a body or a key may begin with @
       line.setHelpFactory(UsagePrinter::new);
       line.setParameterExceptionHandler((e, _) -> UsagePrinter.printError(e, err));
       line.setOut(out);
@@ -139,6 +138,7 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
       line.setCaseInsensitiveEnumValuesAllowed(true);
       line.setDefaultValueProvider(new InstalledDefaults(InstalledDefaults.settings()));
       line.setExecutionExceptionHandler((e, _, _) -> FailurePrinter.print(e, err));
+      ArgumentFiles.configure(line, err, args);
       return line.execute(args);
     } catch (RuntimeException | Error e) { // picocli passes only exceptions to the handler
       return FailurePrinter.print(e, err);

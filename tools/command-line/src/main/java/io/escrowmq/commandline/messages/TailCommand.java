@@ -148,12 +148,19 @@ public final class TailCommand implements Callable<Integer> {
   }
 
   private void warnOfOrder(String key) {
-    incomplete = true;
+    // Only in a compacted topic does the order decide which message is a key's value.
+    incomplete = incomplete || offsets.keySet().stream().anyMatch(this::isCompacted);
     api.err()
         .println(
             ("mq: all messages were printed, but some with the same key (for example %s) were stored in one millisecond in different queues,"
                     + " and their order is unknown. Check these keys before you copy them into a compacted topic.")
                 .formatted(TerminalText.singleLine(key)));
+  }
+
+  private boolean isCompacted(String broker) {
+    String path = ReadLoop.at("/api/v1/topics/" + AdminApiClient.encode(topic), broker);
+    JsonNode details = retrier.call(() -> api.get(path), api.err()::println);
+    return details.at("/topic/retention/compact").asBoolean(false);
   }
 
   private JsonNode read(Map<String, Object> first, String broker, long max) {

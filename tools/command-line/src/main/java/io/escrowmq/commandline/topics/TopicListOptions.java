@@ -52,8 +52,16 @@ public final class TopicListOptions {
                   Comparator.comparingDouble(it -> -it.path("usage").path(sort.member).asDouble(0)))
               .toList();
       topics.removeAll().addAll(sorted);
+      if (!system && !api.json && hasDeadLetterTopics(api)) {
+        api.err().println("mq: dead-letter topics exist, but are listed only with --system");
+      }
     }
     return answer;
+  }
+
+  private static boolean hasDeadLetterTopics(AdminApiClient api) {
+    JsonNode found = api.get("/api/v1/topics", RestFields.of("system", true, "search", "%DLQ%"));
+    return !found.path("topics").isEmpty();
   }
 
   private void addUsage(AdminApiClient api, ArrayNode topics) {
