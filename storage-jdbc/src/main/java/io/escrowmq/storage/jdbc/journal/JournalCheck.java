@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
@@ -39,6 +40,9 @@ public final class JournalCheck implements AutoCloseable {
 
   private static final String COMMITTED = "C";
   private static final String ROLLED_BACK = "R";
+
+  /** MariaDB's and MySQL's error codes for a column without a default, in a table and in a view. */
+  private static final Set<Integer> NO_DEFAULT_CODES = Set.of(1364, 1423);
 
   private final ConnectionPool database;
   private final String insert;
@@ -179,7 +183,10 @@ public final class JournalCheck implements AutoCloseable {
     database.close();
   }
 
-  /** Inserts the rollback row {@code (key, 'R')}, and returns true if this call created the row. */
+  /**
+   * Inserts the rollback row {@code (key, 'R')}, and returns false if the key's row must be read
+   * for the outcome.
+   */
   private boolean tombstone(Handle handle, String key) {
     try {
       return handle.execute(insert, key) == 1;
@@ -188,6 +195,15 @@ public final class JournalCheck implements AutoCloseable {
         // Usually the key already has a row. If the insert violated another constraint, the
         // following read finds no row, and the transaction stays undecided.
         return false;
+      }
+      if (NO_DEFAULT_CODES.contains(SqlFailure.unwrap(e).getErrorCode())) {
+        // The table relies on the implicit defaults of a non-strict SQL mode. "Ignore" applies
+        // them,
+        // but also hides other errors, so only a row that is read back counts.
+        handle.execute(insert.replaceFirst("insert", "insert ignore"), key);
+        if (read(handle, key).isPresent()) {
+          return false;
+        }
       }
       throw e;
     }

@@ -104,6 +104,21 @@ final class JournalCheckIT {
   }
 
   @Test
+  @Tag("mariadb")
+  void furtherColumnsWithoutDefaultsGetTheirImplicitValues() throws SQLException {
+    String url = prepared("mariadb");
+    PostgresServer.execute(url, "alter table escrow_tx add service varchar(20) not null");
+    PostgresServer.execute(url, "insert into escrow_tx values ('done', 'C', now(), 'bank')");
+    try (JournalCheck check = new JournalCheck(place(url))) {
+      assertThat(check.settle("done")).contains(Verdict.COMMITTED);
+      assertThat(check.settle("never")).contains(Verdict.ROLLED_BACK);
+      assertThatThrownBy(() -> check.settle("k".repeat(65)))
+          .as("a truncated key decides nothing")
+          .isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
   void aRoleForTheJournalIsEnough() throws SQLException {
     String url = prepared("postgresql");
     String schema = url.substring(url.lastIndexOf('=') + 1);
