@@ -125,7 +125,7 @@ final class ScriptCompiler {
     context.finish();
     warnOfUnusedParts();
     warnings.addAll(context.state().report().warnings());
-    defects.list().forEach(it -> warn(it.position(), it.reason()));
+    defects.warnings().forEach(it -> warn(it.position(), it.reason()));
     return new CompiledScript(
         topology,
         context,

@@ -198,8 +198,6 @@ class TimeTextTest {
       quoteCharacter = '~',
       textBlock =
           """
-          CET => ts => is an abbreviation
-          UTC => TO_TIMESTAMP(s, 'YYYY-ww-e') => reads a week number
           Europe/Berlin => TO_TIMESTAMP(s, 'yyyy-MM-dd''T''HH:mm''Z''') => has UTC as quoted text
           Europe/Berlin => DATE_FORMAT(ts, 'HH:mm ''UTC''') => has UTC as quoted text
           """)
@@ -213,6 +211,30 @@ class TimeTextTest {
         .singleElement()
         .asString()
         .contains(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = "=>",
+      quoteCharacter = '~',
+      textBlock =
+          """
+          CET => DATE_FORMAT(ts, 'HH:mm') => 14:00 => 0
+          MET => DATE_FORMAT(ts, 'HH:mm') => 14:00 => 0
+          EET => DATE_FORMAT(ts, 'HH:mm') => 15:00 => 0
+          WET => DATE_FORMAT(ts, 'HH:mm') => 13:00 => 0
+          CET => CONVERT_TZ(ts, 'CET', 'UTC') => 2026-07-15 12:00:00 => 0
+          Atlantic/Reykjavik => DATE_FORMAT(ts, 'HH:mm''Z''') => 12:00Z => 0
+          UTC => TO_TIMESTAMP(DATE_FORMAT(ts, 'YYYY-ww-1'), 'YYYY-ww-e') => 2026-07-12T00:00:00Z => 1
+          """)
+  void aScriptWithCorrectResultsHasNoDefect(
+      String zone, String sql, String expected, int warnings) {
+    CompiledScript script =
+        Sql.compile(
+            "job", declarations(zone) + "INSERT INTO o SELECT " + sql + " AS x FROM t", List.of());
+    assertThat(script.defects()).isEmpty();
+    assertThat(script.warnings()).hasSize(warnings);
+    inZone(zone).assertResult(sql, message("ts", "2026-07-15T12:00:00Z"), expected);
   }
 
   @Test

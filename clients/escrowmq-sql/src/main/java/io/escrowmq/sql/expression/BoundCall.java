@@ -129,6 +129,10 @@ final class BoundCall {
     settings.defects().add(ScriptPosition.of(call), reason);
   }
 
+  void addWarning(String reason) {
+    settings.defects().addWarning(ScriptPosition.of(call), reason);
+  }
+
   InvalidScriptException refuse(String reason) {
     return ScriptPosition.of(call).refuse(reason);
   }

@@ -80,7 +80,7 @@ final class TimeConversionFunctions {
     }
     Function<String, Instant> parser = TimePatternCompiler.timeParser(call.constant(1), zone);
     TimePatternCompiler.falseUtcLabel(call.constant(1), zone).ifPresent(call::addDefect);
-    TimePatternCompiler.ambiguousWeek(call.constant(1)).ifPresent(call::addDefect);
+    TimePatternCompiler.ambiguousWeek(call.constant(1)).ifPresent(call::addWarning);
     return call.unary((String text) -> Timestamps.value(parser.apply(text), call.resultType()));
   }
 
@@ -153,7 +153,7 @@ final class TimeConversionFunctions {
 
   private static Expression zone(BoundCall call, int operand) {
     if (!call.isConstant(operand)) {
-      return BoundCall.map(call.operand(operand), TimeZones::parse);
+      return BoundCall.map(call.operand(operand), TimeZones::parseValue);
     }
     ZoneId zone = TimeZones.parse(call.constant(operand));
     return row -> zone;

@@ -17,6 +17,7 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
 import java.time.temporal.TemporalQuery;
+import java.time.zone.ZoneRules;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -85,15 +86,20 @@ final class TimePatternCompiler {
         .filter(it ->
             has(pattern, "' ?(Z|UTC|GMT|\\+00:?00)'")
                 && !has(letters(pattern), "[VvzOXxZ]")
-                && !zone.normalized().equals(ZoneOffset.UTC));
+                && !staysAtUtc(zone.getRules()));
   }
 
-  /** Returns the reason for a refusal if the pattern finds the date by a week number. */
+  private static boolean staysAtUtc(ZoneRules rules) {
+    return rules.getOffset(Instant.EPOCH).equals(ZoneOffset.UTC)
+        && rules.nextTransition(Instant.EPOCH) == null;
+  }
+
+  /** Returns the cause and the remedy if the pattern finds the date by a week number. */
   static Optional<String> ambiguousWeek(String pattern) {
     return Optional.of(
             "the pattern "
                 + SqlValues.quote(pattern)
-                + " reads a week number, which differs between ISO 8601 and the United States; read the month and day, or add the weeks to a date with TIMESTAMPADD")
+                + " reads a week number of the United States, which differs from that of ISO 8601; read the month and day, or add the weeks to a date with TIMESTAMPADD")
         .filter(it -> has(letters(pattern), "[wW]") && !has(letters(pattern), "[dD]"));
   }
 

@@ -12,8 +12,13 @@ public final class TimeZones {
 
   private TimeZones() {}
 
-  /** Parses a region or an offset. */
+  /** Parses a script's zone: any ID of the time zone database, including CET, or an offset. */
   public static ZoneId parse(String id) {
+    return ZoneId.getAvailableZoneIds().contains(id) ? ZoneId.of(id) : parseValue(id);
+  }
+
+  /** Parses a region or an offset in a row, whose sender may mean only winter time by CET. */
+  public static ZoneId parseValue(String id) {
     if (isAbbreviation(id)) {
       throw new IllegalArgumentException(
           "the time zone "

@@ -11,6 +11,7 @@ import java.util.Set;
  */
 public final class ScriptDefects {
   private final Set<Defect> defects = new LinkedHashSet<>();
+  private final Set<Defect> warnings = new LinkedHashSet<>();
   private ScriptPosition statement = ScriptPosition.START;
 
   /** One defect; {@code reason} states the cause and the remedy. */
@@ -24,6 +25,17 @@ public final class ScriptDefects {
   /** Records a defect. The caller goes on to compile the construct. */
   public void add(ScriptPosition position, String reason) {
     defects.add(new Defect(position.or(statement), reason));
+    addWarning(position, reason);
+  }
+
+  /** Records a construct that is correct for some authors, and is therefore not refused. */
+  public void addWarning(ScriptPosition position, String reason) {
+    warnings.add(new Defect(position.or(statement), reason));
+  }
+
+  /** Returns the warnings, which include the defects. */
+  public List<Defect> warnings() {
+    return List.copyOf(warnings);
   }
 
   public List<Defect> list() {

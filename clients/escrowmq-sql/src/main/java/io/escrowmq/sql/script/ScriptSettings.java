@@ -94,16 +94,11 @@ public final class ScriptSettings {
     }
   }
 
-  private ZoneId parseZone(String value, ScriptPosition position) {
+  private static ZoneId parseZone(String value, ScriptPosition position) {
     try {
       return TimeZones.parse(value);
     } catch (IllegalArgumentException e) {
-      String reason = String.valueOf(e.getMessage());
-      if (!ZoneId.getAvailableZoneIds().contains(value)) {
-        throw position.refuse(reason);
-      }
-      defects.add(position, reason);
-      return ZoneId.of(value);
+      throw position.refuse(String.valueOf(e.getMessage()));
     }
   }
 
