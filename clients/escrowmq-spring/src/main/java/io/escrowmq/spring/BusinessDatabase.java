@@ -1,14 +1,15 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
-import io.escrowmq.spring.internal.transactions.TenantDataSource;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /** The application's own database, in whose transactions messages take part. Thread-safe. */
 public final class BusinessDatabase {
@@ -36,8 +38,13 @@ public final class BusinessDatabase {
     this.schema = schema;
     this.tenants = tenants;
     this.access =
-        new DatabaseAccess(
-            this, source, schema, tenant -> new BusinessDatabase(tenant, schema, null));
+        new DatabaseAccess(source, schema, tenants == null ? null : () -> sourcesOf(tenants));
+  }
+
+  private static Map<String, DataSource> sourcesOf(EscrowTenants tenants) {
+    Map<String, DataSource> all = new HashMap<>();
+    tenants.names().forEach(name -> all.put(name, new TenantDataSource(tenants, name)));
+    return all;
   }
 
   /**
@@ -75,13 +82,12 @@ public final class BusinessDatabase {
    * empty name; there is no entry if the data source cannot connect without a tenant.
    */
   public Map<String, BusinessDatabase> tenants() {
-    if (tenants == null) {
-      return access.needsTenant() ? Map.of() : Map.of("", this);
-    }
     Map<String, BusinessDatabase> all = new TreeMap<>();
-    for (String name : tenants.names()) {
-      all.put(name, access.on(new TenantDataSource(tenants, name)));
-    }
+    access
+        .tenants()
+        .forEach((name, it) ->
+            all.put(
+                name, tenants == null ? this : new BusinessDatabase(it.source(), schema, null)));
     return all;
   }
 
@@ -155,5 +161,31 @@ public final class BusinessDatabase {
   /** Returns the connections and queries. Not part of the API. */
   public DatabaseAccess access() {
     return access;
+  }
+
+  /** Connects to one tenant from any thread, and reports every failure as an SQL exception. */
+  private static final class TenantDataSource extends AbstractDataSource {
+
+    private final EscrowTenants tenants;
+    private final String name;
+
+    TenantDataSource(EscrowTenants tenants, String name) {
+      this.tenants = tenants;
+      this.name = name;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+      try {
+        return tenants.connect(name);
+      } catch (RuntimeException e) { // any exception of the application
+        throw new SQLException("no connection for the tenant '" + name + "': " + e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+      throw new SQLFeatureNotSupportedException("a tenant's connection has its own credentials");
+    }
   }
 }

@@ -51,7 +51,10 @@ public final class DeclaredTopics implements SmartInitializingSingleton, AutoClo
    */
   public DeclaredTopics(Outbox outbox, List<EscrowTopic> topics) {
     for (EscrowTopic topic : Set.copyOf(topics)) {
-      if (creators.put(topic.name(), new TopicCreator(outbox.client().wire(), topic)) != null) {
+      TopicCreator creator =
+          new TopicCreator(
+              outbox.client().wire(), topic.name(), topic.queues(), topic.attributes());
+      if (creators.put(topic.name(), creator) != null) {
         throw new SetupException(
             "Two EscrowTopic beans declare the topic " + topic.name() + " differently",
             "Remove one of the beans, or make them equal.");

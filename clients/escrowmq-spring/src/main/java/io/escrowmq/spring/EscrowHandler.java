@@ -1,6 +1,7 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.listening.ListenerHints;
+import io.escrowmq.spring.internal.messages.ListenerHints;
+import io.escrowmq.spring.internal.messages.PayloadType;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -25,7 +26,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 public @interface EscrowHandler {
 
   /** The header in which {@link EscrowTemplate} sends the simple name of the payload's class. */
-  String TYPE_HEADER = "ESCROW_TYPE";
+  String TYPE_HEADER = PayloadType.HEADER;
 
   /**
    * The names of the types that the method receives. Default: the simple name of the payload

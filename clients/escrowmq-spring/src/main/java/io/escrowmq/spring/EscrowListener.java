@@ -1,6 +1,6 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.listening.ListenerHints;
+import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -103,7 +103,7 @@ public final class InboxCleaner implements SmartLifecycle {
   /** Runs one pass. Passes are rare, so no connection to the brokers is kept between them. */
   void clean() {
     try (SharedClient client = new SharedClient(address, "inbox-cleaner")) {
-      clean(new DeliveryHorizonClient(client)::oldestAge);
+      clean(it -> new DeliveryHorizonClient(client).oldestAge(it.group(), it.topics()));
     }
   }
 

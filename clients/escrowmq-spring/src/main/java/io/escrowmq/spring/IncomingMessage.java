@@ -4,6 +4,7 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.OptionalInt;
  * A message that a listener receives. The listener method may take it in addition to the payload.
  * Not thread-safe.
  */
-public final class IncomingMessage {
+public final class IncomingMessage implements ReceivedMessage {
 
   private final Received message;
   private final MessageContent content;
@@ -106,6 +107,7 @@ public final class IncomingMessage {
   }
 
   /** Returns the modifiable parts. Not part of the API. */
+  @Override
   public MessageContent content() {
     return content;
   }

@@ -1,6 +1,6 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.listening.ListenerRetryPolicy;
+import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.time.Duration;
 import java.util.List;
 

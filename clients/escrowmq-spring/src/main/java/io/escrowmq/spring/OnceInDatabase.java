@@ -1,12 +1,15 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.listening.InboxTransactions;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 
 /**
  * Makes a listener's effects in the database happen exactly once, by committing them in one
@@ -14,7 +17,8 @@ import org.springframework.transaction.PlatformTransactionManager;
  */
 public final class OnceInDatabase {
 
-  private final InboxTransactions transactions;
+  private final BusinessDatabase database;
+  private final MethodTransaction transaction;
 
   /**
    * Creates the instance that all listeners of an application share.
@@ -22,7 +26,10 @@ public final class OnceInDatabase {
    * @param manager the transaction manager of that database
    */
   public OnceInDatabase(BusinessDatabase database, PlatformTransactionManager manager) {
-    this.transactions = new InboxTransactions(database, manager);
+    this.database = database;
+    this.transaction =
+        new MethodTransaction(
+            database.access(), manager, TransactionDefinition.withDefaults(), false);
   }
 
   /**
@@ -37,13 +44,27 @@ public final class OnceInDatabase {
       BusinessDatabase database,
       Map<String, PlatformTransactionManager> managers,
       @Nullable PlatformTransactionManager preferred) {
+    if (preferred != null && TransactionManagerSelector.mayCommit(preferred, database.access())) {
+      return new OnceInDatabase(database, preferred);
+    }
     DataSource target = DatabaseAccess.target(database.access().source());
-    return new OnceInDatabase(
-        database, new TransactionManagerSelector(target, managers).select(preferred));
+    List<String> names = new TransactionManagerSelector(target, managers).bestMatches();
+    if (names.size() > 1) {
+      throw new SetupException(
+          "Several transaction managers match the database of the @EscrowListener methods: "
+              + String.join(", ", names),
+          "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that uses it.");
+    }
+    PlatformTransactionManager found = names.isEmpty() ? null : managers.get(names.get(0));
+    return new OnceInDatabase(database, found == null ? new JdbcTransactionManager(target) : found);
   }
 
-  /** Returns the implementation. Not part of the API. */
-  public InboxTransactions transactions() {
-    return transactions;
+  /** Returns the transaction for work that declares none. Not part of the API. */
+  public MethodTransaction transaction() {
+    return transaction;
+  }
+
+  BusinessDatabase database() {
+    return database;
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.listening.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.RawPayloadConverter;
 import io.escrowmq.spring.internal.messages.VerifyingJsonConverter;
@@ -64,7 +64,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
 
   /** Returns a factory for listener methods whose payloads this converter reads. */
   public MessageHandlerMethodFactory methodFactory() {
-    return new ListenerMethodFactory(this);
+    return new ListenerMethodFactory(this::read);
   }
 
   /** Reads the payload of a received message. Not part of the API. */

@@ -5,18 +5,11 @@ import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
-import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
-import io.escrowmq.spring.internal.sagas.DeclaredStep;
-import io.escrowmq.spring.internal.sagas.ObservingStepInterceptor;
-import io.escrowmq.spring.internal.sagas.StepConnectionLimit;
-import io.escrowmq.spring.internal.sagas.StepMethods;
 import io.escrowmq.tables.ApplicationTable;
-import io.micrometer.observation.ObservationRegistry;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -63,7 +56,7 @@ public final class SagaServices implements SmartLifecycle {
   @Override
   public synchronized void start() {
     try {
-      StepMethods methods = new StepMethods(beans);
+      Implementation.Steps methods = Implementation.load().steps(beans);
       List<Saga<?>> composing = composing();
       if (!methods.isEmpty() || !composing.isEmpty()) {
         serve(methods, composing);
@@ -84,23 +77,14 @@ public final class SagaServices implements SmartLifecycle {
     return byName.values().stream().filter(Saga::composes).toList();
   }
 
-  private void serve(StepMethods methods, List<Saga<?>> composing) {
+  private void serve(Implementation.Steps methods, List<Saga<?>> composing) {
     OnceInDatabase database =
         methods.isEmpty() ? null : beans.getBeanProvider(OnceInDatabase.class).getIfAvailable();
-    List<DeclaredStep> steps = methods.steps(Optional.ofNullable(database));
     EscrowSagas sagas = newSagas();
-    if (database == null) {
-      steps.forEach(it -> running.put("step " + it.step().name(), sagas.serve(it.step())));
-    } else {
-      prepare(database.transactions().database());
-      StepConnectionLimit limit =
-          StepConnectionLimit.of(database.transactions().database().access().source(), steps);
-      for (DeclaredStep declared : steps) {
-        running.put(
-            "step " + declared.step().name(),
-            sagas.serve(declared.step(), declared.transactionsIn(database, limit)));
-      }
+    if (database != null) {
+      prepare(database.database());
     }
+    methods.serve(sagas, database, (name, served) -> running.put("step " + name, served));
     composing.forEach(saga -> running.put("saga " + saga.name(), sagas.serve(saga)));
     serving = sagas;
   }
@@ -110,12 +94,7 @@ public final class SagaServices implements SmartLifecycle {
         new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
-    sagas.addInterceptor(
-        new ObservingStepInterceptor(
-            beans
-                .getBeanProvider(ObservationRegistry.class)
-                .getIfAvailable(() -> ObservationRegistry.NOOP),
-            new ListenerBeanResolver(beans).interceptors()));
+
     return sagas;
   }
 

@@ -4,7 +4,7 @@ import io.escrowmq.saga.Step;
 import io.escrowmq.saga.StepCall;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.saga.StepRetryPolicy;
-import io.escrowmq.spring.internal.listening.ListenerHints;
+import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

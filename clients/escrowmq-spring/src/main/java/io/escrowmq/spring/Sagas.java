@@ -12,7 +12,7 @@ import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.saga.SagaState;
 import io.escrowmq.saga.StepCall;
-import io.escrowmq.spring.internal.sagas.UnservedSagaCheck;
+import io.escrowmq.spring.internal.client.UnservedSagaCheck;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;

@@ -24,7 +24,7 @@ final class ApiScope {
   private static final Pattern INTERNAL =
       Pattern.compile(
           "io/escrowmq/(light/internal/|light/Wire\\b|streams/(runtime|internal)/|openmessaging/core/"
-              + "|spring/internal/|codec/|sql/\\w+/|stream/coordinator/(?!("
+              + "|spring/(internal/|Implementation\\b)|codec/|sql/\\w+/|stream/coordinator/(?!("
               + STREAM_SERVICE_TYPES
               + ")\\b)).*");
 

@@ -281,7 +281,7 @@ class CommittedRowsIT {
     TransactionAwareDataSourceProxy proxy = new TransactionAwareDataSourceProxy(pool);
     proxy.setReobtainTransactionalConnections(true);
     try (SendingApplication bank =
-        new SendingApplication(running, TransactionMode.HALF, database.access().on(proxy))) {
+        new SendingApplication(running, TransactionMode.HALF, new BusinessDatabase(proxy))) {
       bank.commit(() -> List.of("first", "second").forEach(bank::send));
 
       assertThat(bank.delivered()).containsExactly("first", "second");

@@ -90,9 +90,10 @@ final class InboxCleanerIT {
           assertThat(cleaner.isRunning()).isTrue();
           assertThat(rows(source)).containsExactly(0);
           assertThat(meters.get("escrowmq.inbox.deleted").functionCounter().count()).isOne();
+          ListenerState listener = context.getBean(EscrowListeners.class).states().get(0);
           assertThat(
                   new DeliveryHorizonClient(context.getBean(Outbox.class).client())
-                      .oldestAge(context.getBean(EscrowListeners.class).states().get(0)))
+                      .oldestAge(listener.group(), listener.topics()))
               .isPositive();
         });
     application

@@ -52,7 +52,7 @@ class IntakeTableIT {
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
     JdbcTemplate sql = new JdbcTemplate(source);
-    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database));
+    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database.access()));
     EnqueuePath byFunction = new EnqueuePath(database, Optional.empty());
     assertThat(direct.table()).isPresent();
     Random random = new Random(34);
@@ -72,7 +72,7 @@ class IntakeTableIT {
   void aServerThatSleepsIsCalled(TestServer.Running running) throws SQLException {
     PGSimpleDataSource source = tables(running, "asleep");
     BusinessDatabase database = new BusinessDatabase(source);
-    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database));
+    EnqueuePath direct = new EnqueuePath(database, IntakeTable.of(database.access()));
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
     MessageDraft message = draft("t", null, Map.of());

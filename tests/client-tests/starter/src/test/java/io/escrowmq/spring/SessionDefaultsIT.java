@@ -23,8 +23,7 @@ class SessionDefaultsIT {
       database.createTables();
       JdbcTransactionManager manager = new JdbcTransactionManager(source);
       new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
-      MethodTransaction transaction =
-          new OnceInDatabase(database, manager).transactions().defaultTransaction();
+      MethodTransaction transaction = new OnceInDatabase(database, manager).transaction();
       MethodTransaction.Work<Boolean> work =
           connection -> Inbox.create().once(connection, "ledger", "paid", new byte[0], same -> {});
 

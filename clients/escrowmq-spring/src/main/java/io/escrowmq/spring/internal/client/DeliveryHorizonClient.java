@@ -4,7 +4,6 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.spring.ListenerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +21,7 @@ public final class DeliveryHorizonClient {
   }
 
   /** Returns the age of that message. Blocks, and throws unless every broker has answered. */
-  public Duration oldestAge(ListenerState listener) {
+  public Duration oldestAge(String group, List<String> topics) {
     Wire wire = client.wire();
     List<String> brokers = wire.brokers(ProtocolCodes.TRANSACTION_TOPIC);
     long shards = 1;
@@ -30,8 +29,8 @@ public final class DeliveryHorizonClient {
     for (String broker : brokers) {
       OutboundRequest request =
           new OutboundRequest(ProtocolCodes.GET_DELIVERY_HORIZON)
-              .with("consumerGroup", listener.group())
-              .with("topic", String.join(",", listener.topics()))
+              .with("consumerGroup", group)
+              .with("topic", String.join(",", topics))
               .withTimeout(TIMEOUT_MS);
       InboundFrame response =
           Wire.await(

@@ -5,7 +5,6 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.spring.EscrowTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,14 +26,18 @@ public final class TopicCreator {
   private static final int READ_AND_WRITE = 6;
 
   private final Wire wire;
-  private final EscrowTopic topic;
+  private final String topic;
+  private final int queueCount;
+  private final Map<String, String> declaredAttributes;
 
   /** The brokers that an interrupted creation has not reached. */
   private final Set<String> remaining = new TreeSet<>();
 
-  public TopicCreator(Wire wire, EscrowTopic topic) {
+  public TopicCreator(Wire wire, String topic, int queueCount, Map<String, String> attributes) {
     this.wire = wire;
     this.topic = topic;
+    this.queueCount = queueCount;
+    this.declaredAttributes = attributes;
   }
 
   /**
@@ -42,7 +45,7 @@ public final class TopicCreator {
    * because ordering keys would move to other queues.
    */
   public void createIfMissing() {
-    List<String> hosts = wire.brokers(topic.name());
+    List<String> hosts = wire.brokers(topic);
     if (hosts.isEmpty()) {
       remaining.clear();
       remaining.addAll(allBrokers());
@@ -63,18 +66,18 @@ public final class TopicCreator {
 
   private void create(String broker) {
     String attributes =
-        topic.attributes().entrySet().stream()
+        declaredAttributes.entrySet().stream()
             .map(it -> "+" + it.getKey() + "=" + it.getValue())
             .collect(Collectors.joining(","));
     OutboundRequest request =
         new OutboundRequest(CREATE_TOPIC)
-            .with("topic", topic.name())
-            .with("readQueueNums", topic.queues())
-            .with("writeQueueNums", topic.queues())
+            .with("topic", topic)
+            .with("readQueueNums", queueCount)
+            .with("writeQueueNums", queueCount)
             .with("perm", READ_AND_WRITE)
             .with("attributes", attributes);
-    Wire.await(wire.askRepeatable(broker, request, "creating the declared topic " + topic.name()));
-    log.info("Created the topic {} with {} queues on {}", topic.name(), topic.queues(), broker);
+    Wire.await(wire.askRepeatable(broker, request, "creating the declared topic " + topic));
+    log.info("Created the topic {} with {} queues on {}", topic, queueCount, broker);
   }
 
   /**
@@ -83,10 +86,10 @@ public final class TopicCreator {
    */
   public List<String> differences() {
     Map<String, JsonElement> hosts = new TreeMap<>();
-    if (!wire.brokers(topic.name()).isEmpty()) {
-      OutboundRequest route = new OutboundRequest(ProtocolCodes.ROUTE).with("topic", topic.name());
+    if (!wire.brokers(topic).isEmpty()) {
+      OutboundRequest route = new OutboundRequest(ProtocolCodes.ROUTE).with("topic", topic);
       for (JsonElement queues :
-          wire.askNameServer(route, "looking up topic " + topic.name())
+          wire.askNameServer(route, "looking up topic " + topic)
               .jsonElement()
               .get("queueDatas")
               .items()) {
@@ -99,10 +102,10 @@ public final class TopicCreator {
         .forEach(broker -> found.add(broker + " does not serve the topic"));
     hosts.forEach((broker, queues) -> {
       int actual = queues.get("writeQueueNums").number();
-      if (actual != topic.queues()) {
-        found.add(broker + " has " + actual + " queues instead of " + topic.queues());
+      if (actual != queueCount) {
+        found.add(broker + " has " + actual + " queues instead of " + queueCount);
       }
-      if (!topic.attributes().isEmpty()) {
+      if (!declaredAttributes.isEmpty()) {
         compareAttributes(broker, found);
       }
     });
@@ -119,7 +122,7 @@ public final class TopicCreator {
       return;
     }
     JsonElement stored = config.jsonElement().get("attributes");
-    new TreeMap<>(topic.attributes())
+    new TreeMap<>(declaredAttributes)
         .forEach((name, declared) -> {
           String actual = stored.get(name).text();
           if (!actual.equals(declared)) {
@@ -134,8 +137,8 @@ public final class TopicCreator {
     return Wire.await(
         wire.ask(
             broker,
-            new OutboundRequest(TOPIC_CONFIG).with("topic", topic.name()),
-            "reading topic " + topic.name(),
+            new OutboundRequest(TOPIC_CONFIG).with("topic", topic),
+            "reading topic " + topic,
             Set.of(ProtocolCodes.NO_TOPIC, ProtocolCodes.NO_PERMISSION)));
   }
 }

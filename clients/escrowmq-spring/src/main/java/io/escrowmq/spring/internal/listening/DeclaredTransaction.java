@@ -104,7 +104,7 @@ record DeclaredTransaction(
     outer.setLabels(attribute.getLabels());
     requireIsolationSupport(manager, outer);
     return new MethodTransaction(
-        database.transactions().database(), manager, outer, usesSavepoint(manager));
+        database.transaction().database(), manager, outer, usesSavepoint(manager));
   }
 
   /**
@@ -230,12 +230,11 @@ record DeclaredTransaction(
   }
 
   private PlatformTransactionManager managerFor(OnceInDatabase database) {
-    PlatformTransactionManager usual = database.transactions().defaultTransaction().manager();
+    PlatformTransactionManager usual = database.transaction().manager();
     TransactionManager wanted = manager().orElse(usual);
     if (wanted instanceof PlatformTransactionManager blocking
         && (blocking.equals(usual)
-            || TransactionManagerSelector.mayCommit(
-                blocking, database.transactions().database()))) {
+            || TransactionManagerSelector.mayCommit(blocking, database.transaction().database()))) {
       return blocking;
     }
     throw refusal(

@@ -117,7 +117,7 @@ public record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean,
         .map(declared -> declared.withRowIn(database))
         .orElseGet(() -> {
           rejectRetryInTransaction();
-          return database.transactions().defaultTransaction();
+          return database.transaction();
         });
   }
 

@@ -2,8 +2,9 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.InboxBatch;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -29,16 +29,15 @@ public final class InboxTransactions {
 
   private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
 
-  private final BusinessDatabase database;
+  private final DatabaseAccess database;
   private final MethodTransaction defaultTransaction;
   private final Inbox inbox;
   private volatile boolean ready;
 
-  public InboxTransactions(BusinessDatabase database, PlatformTransactionManager manager) {
-    this.database = database;
-    this.inbox = database.schema().map(Inbox::inSchema).orElseGet(Inbox::create);
-    this.defaultTransaction =
-        new MethodTransaction(database, manager, TransactionDefinition.withDefaults(), false);
+  InboxTransactions(OnceInDatabase once) {
+    this.defaultTransaction = once.transaction();
+    this.database = defaultTransaction.database();
+    this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
   }
 
   /**
@@ -50,12 +49,12 @@ public final class InboxTransactions {
       return Optional.empty();
     }
     try {
-      ready = database.access().hasTable("escrow_inbox");
+      ready = database.hasTable("escrow_inbox");
       return ready
           ? Optional.empty()
           : Optional.of(
               "The table "
-                  + database.access().qualified("escrow_inbox")
+                  + database.qualified("escrow_inbox")
                   + " is missing, and @EscrowListener methods fail until it"
                   + " exists: './mq ddl --vendor VENDOR' prints its script (docs/spring-tables.md); or set"
                   + " escrowmq.client.create-tables=always");
@@ -144,10 +143,8 @@ public final class InboxTransactions {
     try {
       TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
       try {
-        return database
-            .access()
-            .inTransaction(
-                connection -> recordInInbox(connection, group, messages).newKeys().isEmpty());
+        return database.inTransaction(
+            connection -> recordInInbox(connection, group, messages).newKeys().isEmpty());
       } finally {
         manager.rollback(status);
       }
@@ -156,15 +153,6 @@ public final class InboxTransactions {
           new IllegalStateException("the outcome of the transaction is unknown", e));
       return false;
     }
-  }
-
-  public BusinessDatabase database() {
-    return database;
-  }
-
-  /** Returns the transaction for work that declares none. */
-  public MethodTransaction defaultTransaction() {
-    return defaultTransaction;
   }
 
   private InboxBatch recordInInbox(

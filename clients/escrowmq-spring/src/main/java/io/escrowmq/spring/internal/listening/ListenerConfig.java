@@ -5,6 +5,7 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.util.List;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 

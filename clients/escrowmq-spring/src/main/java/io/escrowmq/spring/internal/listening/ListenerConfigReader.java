@@ -6,6 +6,7 @@ import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;

@@ -7,6 +7,7 @@ import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.spring.ListenerState;
+import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
@@ -150,7 +151,7 @@ public final class ListenerContainer {
   private String describe(ClientException failure) {
     String rest = " (" + client.address() + "): " + failure.getMessage();
     if (CauseChain.of(failure).anyMatch(SSLException.class::isInstance)) {
-      return ServerCertificates.refusal(client.address())
+      return ServerCertificates.refusal((ServerAddress) client.address())
           .orElse("the TLS connection failed" + rest);
     }
     return switch (failure.kind()) {

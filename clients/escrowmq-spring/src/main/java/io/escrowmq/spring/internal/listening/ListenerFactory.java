@@ -29,6 +29,7 @@ public record ListenerFactory(
     SharedClient client,
     MessageHandlerMethodFactory methods,
     ObjectProvider<OnceInDatabase> database,
+    Supplier<InboxTransactions> transactions,
     MessageObservations observations,
     Supplier<EscrowTemplate> template) {
 
@@ -139,7 +140,7 @@ public record ListenerFactory(
       return (messages, attempt) -> unfenced.call(() -> method.call(messages));
     }
     return (messages, attempt) ->
-        inbox.transactions().call(transaction, method, config.group(), messages, attempt);
+        transactions.get().call(transaction, method, config.group(), messages, attempt);
   }
 
   private String resolved(String text) {

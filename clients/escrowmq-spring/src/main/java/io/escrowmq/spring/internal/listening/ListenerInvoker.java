@@ -9,6 +9,7 @@ import io.escrowmq.spring.ReceiveError;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +47,7 @@ public final class ListenerMethodBinder {
             bean, AopUtils.selectInvocableMethod(method, bean.getClass()));
     return new BeanListenerMethod(
         validatorOf(method, batch)
-            .<InvocableHandlerMethod>map(it -> new ValidatingHandlerMethod(plain, it))
+            .<InvocableHandlerMethod>map(it -> new ValidatingHandlerMethod(plain, it::validate))
             .orElse(plain),
         batch
             ? Optional.of(BatchPayloadBuilder.of(method, AopUtils.getTargetClass(bean), template))

@@ -1,11 +1,11 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.light.internal.CauseChain;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionSharingInterceptor;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -84,9 +84,8 @@ final class TransactionSharing {
       throw new SetupException(
           prefix + "has the propagation NESTED", "Use the propagation REQUIRED.");
     }
-    BusinessDatabase database = transaction.database();
-    if (interceptors.isEmpty()
-        && (database.listsTenants() || database.access().routing().isPresent())) {
+    DatabaseAccess database = transaction.database();
+    if (interceptors.isEmpty() && (database.listsTenants() || database.routing().isPresent())) {
       throw new SetupException(
           prefix + "its messages may belong to different tenants",
           "Declare a TransactionSharingInterceptor that selects the tenant, or remove shareTransaction.");

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.IncomingMessage;
 import java.util.Optional;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
@@ -11,18 +10,18 @@ public final class MessageArguments {
   private MessageArguments() {}
 
   /** Returns a Spring message with the body and the {@link ReceivedHeaders}. */
-  public static Message<byte[]> withHeaders(IncomingMessage message) {
-    return new GenericMessage<>(message.body(), new ReceivedHeaders(message));
+  public static Message<byte[]> withHeaders(ReceivedMessage message) {
+    return new GenericMessage<>(message.content().body(), new ReceivedHeaders(message.content()));
   }
 
   /** Returns whether the type represents a whole message rather than a payload. */
   public static boolean isWhole(Class<?> type) {
-    return type == IncomingMessage.class
+    return ReceivedMessage.class.isAssignableFrom(type)
         || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
   }
 
   /** Returns the message as an argument of the given type; empty if the type is a payload type. */
-  public static Optional<Object> as(IncomingMessage message, Class<?> type) {
+  public static Optional<Object> as(ReceivedMessage message, Class<?> type) {
     if (OfficialClientDetector.IS_PRESENT && OfficialMessage.fits(type)) {
       return Optional.of(message.content().official().message());
     }

@@ -18,6 +18,7 @@ import org.springframework.util.ReflectionUtils;
  * MethodParameter}.
  */
 public final class PayloadType extends MethodParameter {
+  public static final String HEADER = "ESCROW_TYPE";
 
   private static final Method RECEIVING =
       Objects.requireNonNull(ReflectionUtils.findMethod(Consumer.class, "accept", Object.class));

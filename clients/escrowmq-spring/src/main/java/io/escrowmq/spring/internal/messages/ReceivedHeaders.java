@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.EscrowHandler;
-import io.escrowmq.spring.IncomingMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +26,12 @@ final class ReceivedHeaders extends MessageHeaders {
   private final @Nullable UUID localId;
   private final @Nullable Long localTimestamp;
 
-  ReceivedHeaders(IncomingMessage message) {
+  ReceivedHeaders(MessageContent message) {
     super(null);
     localId = super.getId();
     localTimestamp = super.getTimestamp();
     Map<String, Object> headers = getRawHeaders();
-    headers.putAll(message.content().properties());
+    headers.putAll(message.properties());
     if (headers.keySet().containsAll(DELIVERY_HEADERS)
         && MESSAGE_ID.matcher("" + headers.get("messageId")).matches()) {
       // Older releases forward a received message with the headers of that delivery.
@@ -44,11 +42,11 @@ final class ReceivedHeaders extends MessageHeaders {
             "topic",
             message.topic(),
             "messageId",
-            message.id(),
+            message.received().id(),
             "attempt",
-            message.attempt(),
-            EscrowHandler.TYPE_HEADER,
-            headers.getOrDefault(EscrowHandler.TYPE_HEADER, ""));
+            message.received().attempt(),
+            PayloadType.HEADER,
+            headers.getOrDefault(PayloadType.HEADER, ""));
     DELIVERY_HEADERS.forEach(name -> headers.putIfAbsent(name, delivery.get(name)));
     headers.put(ADDED, delivery);
   }
@@ -62,7 +60,7 @@ final class ReceivedHeaders extends MessageHeaders {
     boolean copied =
         headers.get(ADDED) instanceof Map<?, ?> delivery
             && Objects.equals(delivery.get(name), headers.get(name));
-    if (name.equals(EscrowHandler.TYPE_HEADER)) {
+    if (name.equals(PayloadType.HEADER)) {
       return copied && PayloadType.nameOf(toSend.getPayload().getClass()).isPresent();
     }
     return copied || name.equals(ADDED);

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.EscrowHandler;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public record SentPayload(ByteBuffer body, SentHeaders headers) {
     }
     SentHeaders headers = SentHeaders.ofConverter(converted);
     PayloadType.nameOf(payload.getClass())
-        .ifPresent(name -> headers.properties().putIfAbsent(EscrowHandler.TYPE_HEADER, name));
+        .ifPresent(name -> headers.properties().putIfAbsent(PayloadType.HEADER, name));
     return new SentPayload(ByteBuffer.wrap(bytes.clone()), headers);
   }
 

@@ -31,9 +31,8 @@ public record DeclaredStep(
 
   /** Returns the step's transactions, each with the settings of the method that it calls. */
   public LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
-    MethodTransaction usual = database.transactions().defaultTransaction();
-    Fence fence =
-        database.transactions().database().schema().map(Fence::inSchema).orElseGet(Fence::create);
+    MethodTransaction usual = database.transaction();
+    Fence fence = usual.database().schema().name().map(Fence::inSchema).orElseGet(Fence::create);
     return new LocalTransactions() {
       @Override
       public Fence fence() {

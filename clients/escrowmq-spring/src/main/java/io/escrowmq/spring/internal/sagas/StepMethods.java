@@ -1,13 +1,18 @@
 package io.escrowmq.spring.internal.sagas;
 
+import io.escrowmq.light.Subscription;
+import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.saga.Step;
 import io.escrowmq.spring.Confirm;
+import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
+import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -17,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -29,7 +36,7 @@ import org.springframework.util.ReflectionUtils;
  * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not
  * thread-safe.
  */
-public final class StepMethods {
+public final class StepMethods implements Implementation.Steps {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(SagaStep.class, Undo.class, Confirm.class);
 
@@ -90,6 +97,7 @@ public final class StepMethods {
   }
 
   /** Whether the application has no method with one of the annotations. */
+  @Override
   public boolean isEmpty() {
     return steps.isEmpty() && undos.isEmpty() && confirmations.isEmpty();
   }
@@ -117,6 +125,29 @@ public final class StepMethods {
         .values()
         .forEach(confirmation -> confirmation.validator().requireVoid("@Confirm"));
     return steps.keySet().stream().map(name -> declared(name, database)).toList();
+  }
+
+  @Override
+  public void serve(
+      EscrowSagas sagas,
+      @Nullable OnceInDatabase database,
+      BiConsumer<String, Subscription> onServed) {
+    List<DeclaredStep> steps = steps(Optional.ofNullable(database));
+    sagas.addInterceptor(
+        new ObservingStepInterceptor(
+            beans
+                .getBeanProvider(ObservationRegistry.class)
+                .getIfAvailable(() -> ObservationRegistry.NOOP),
+            new ListenerBeanResolver(beans).interceptors()));
+    if (database == null) {
+      steps.forEach(it -> onServed.accept(it.step().name(), sagas.serve(it.step())));
+      return;
+    }
+    StepConnectionLimit limit =
+        StepConnectionLimit.of(database.transaction().database().source(), steps);
+    for (DeclaredStep it : steps) {
+      onServed.accept(it.step().name(), sagas.serve(it.step(), it.transactionsIn(database, limit)));
+    }
   }
 
   private DeclaredStep declared(String name, Optional<OnceInDatabase> database) {

@@ -142,7 +142,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
   }
 
   private Selection enqueue() throws SQLException {
-    EnqueuePath path = new EnqueuePath(database, IntakeTable.of(database));
+    EnqueuePath path = new EnqueuePath(database, IntakeTable.of(database.access()));
     return new Selection(TransactionMode.ENQUEUE, () -> path);
   }
 

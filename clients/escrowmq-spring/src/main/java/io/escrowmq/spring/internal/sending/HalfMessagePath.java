@@ -6,6 +6,7 @@ import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -28,7 +29,7 @@ public final class HalfMessagePath implements CommitPath {
 
   private final SharedClient client;
   private final OutboxSettings settings;
-  private final BusinessDatabase database;
+  private final DatabaseAccess database;
   private final JournalDirectory journals;
   private final Lock connecting = new ReentrantLock();
   private volatile @Nullable HalfProducer producer;
@@ -37,8 +38,8 @@ public final class HalfMessagePath implements CommitPath {
   public HalfMessagePath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
     this.client = client;
     this.settings = settings;
-    this.database = database;
-    this.journals = new JournalDirectory(database);
+    this.database = database.access();
+    this.journals = new JournalDirectory(this.database);
   }
 
   @Override
@@ -56,7 +57,7 @@ public final class HalfMessagePath implements CommitPath {
     }
   }
 
-  private boolean hasRows(BusinessDatabase candidate) {
+  private boolean hasRows(DatabaseAccess candidate) {
     try {
       return journals.hasRows(candidate);
     } catch (SQLException e) {
@@ -67,7 +68,7 @@ public final class HalfMessagePath implements CommitPath {
 
   /** Connects and names the journals, so that the first message need not wait. */
   void connect() throws SQLException {
-    for (BusinessDatabase tenant : database.tenants().values()) {
+    for (DatabaseAccess tenant : database.tenants().values()) {
       nameOf(tenant);
     }
     connected();
@@ -118,7 +119,7 @@ public final class HalfMessagePath implements CommitPath {
   }
 
   private String readDefaultGroup() {
-    if (database.access().needsTenant()) {
+    if (database.needsTenant()) {
       throw new SetupException(
           "The application has no name, and no default tenant from which a name could be derived",
           "Set spring.application.name or escrowmq.client.group.");
@@ -130,9 +131,7 @@ public final class HalfMessagePath implements CommitPath {
     }
   }
 
-  private String nameOf(BusinessDatabase tenant) throws SQLException {
-    return tenant
-        .access()
-        .withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
+  private String nameOf(DatabaseAccess tenant) throws SQLException {
+    return tenant.withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
   }
 }

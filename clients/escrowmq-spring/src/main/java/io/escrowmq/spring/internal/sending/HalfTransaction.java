@@ -3,13 +3,13 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Transaction;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SendFailedException;
-import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
 import io.escrowmq.spring.internal.sending.JournalTable.Insertion;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,10 +40,10 @@ final class HalfTransaction implements CommitPath.Participant {
   /** The maximum number of messages that the server accepts in one transaction. */
   private static final int MAX_MESSAGES = 1024;
 
-  private final BusinessDatabase database;
+  private final DatabaseAccess database;
   private final JournalDirectory journals;
   private final HalfProducer producer;
-  private final ServerAddress address;
+  private final SharedClient.Address address;
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
   private final List<Row> unheld = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
@@ -67,10 +67,10 @@ final class HalfTransaction implements CommitPath.Participant {
   private record Held(Transaction transaction, Row row, boolean verified) {}
 
   HalfTransaction(
-      BusinessDatabase database,
+      DatabaseAccess database,
       JournalDirectory journals,
       HalfProducer producer,
-      ServerAddress address) {
+      SharedClient.Address address) {
     this.database = database;
     this.journals = journals;
     this.producer = producer;
@@ -82,8 +82,7 @@ final class HalfTransaction implements CommitPath.Participant {
     // An early hold needs a manager that announces the commit, where an expired hold is replaced.
     boolean holdEarly = last == null && transaction.isPresent();
     try {
-      unheld.add(
-          database.access().inTransaction(connection -> write(connection, message, holdEarly)));
+      unheld.add(database.inTransaction(connection -> write(connection, message, holdEarly)));
       ordered |= message.orderingKey() != null;
     } catch (SQLException e) {
       throw journalFailure(e);
@@ -119,7 +118,7 @@ final class HalfTransaction implements CommitPath.Participant {
     try {
       if (!rows.isEmpty() && isGlobal()) {
         // JTA may have released the connection on which the rows were written.
-        database.access().inTransaction(connection -> holdSurvivors(connection, rows));
+        database.inTransaction(connection -> holdSurvivors(connection, rows));
       } else if (!rows.isEmpty()) {
         holdSurvivors(rows.get(0).connection(), rows);
       }

@@ -1,8 +1,8 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.internal.TopicNames;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -178,12 +178,10 @@ public record IntakeTable(
    * Returns the table behind {@code escrowmq_send}, if the application may insert rows directly
    * instead of calling that function.
    */
-  public static Optional<IntakeTable> of(BusinessDatabase database) throws SQLException {
+  public static Optional<IntakeTable> of(DatabaseAccess database) throws SQLException {
     // Each tenant's function may fill another table.
-    return database.listsTenants()
-            || database.access().routing().isPresent()
-            || !database.access().canEnqueue()
+    return database.listsTenants() || database.routing().isPresent() || !database.canEnqueue()
         ? Optional.empty()
-        : database.access().inspect(IntakeTable::find);
+        : database.inspect(IntakeTable::find);
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.PooledConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -78,18 +78,14 @@ final class JournalCleaner {
     decided(old).forEach(unconfirmed::remove);
   }
 
-  private void clean(BusinessDatabase database, long cutoffMs) throws SQLException {
-    Set<String> ids =
-        database.access().withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
+  private void clean(DatabaseAccess database, long cutoffMs) throws SQLException {
+    Set<String> ids = database.withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
     List<String> page = List.of(keys.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
       page =
-          database
-              .access()
-              .withAutoCommit(it ->
-                  new JournalTable(database, it)
-                      .keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
+          database.withAutoCommit(it ->
+              new JournalTable(database, it).keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
       // The brokers are asked after the rows are read: a committed row's message is held by then.
       List<String> obsolete =
           decided(
@@ -98,12 +94,12 @@ final class JournalCleaner {
                       keys.isOlder(key, cutoffMs)
                           && ids.contains(JournalKeys.journalId(key).orElseThrow()))
                   .toList());
-      database.access().withAutoCommit(connection -> delete(database, connection, obsolete));
+      database.withAutoCommit(connection -> delete(database, connection, obsolete));
     } while (page.size() == PAGE_ROWS);
   }
 
   /** Uses read committed, in which MySQL takes no gap locks that would block senders. */
-  private static int delete(BusinessDatabase database, Connection connection, List<String> obsolete)
+  private static int delete(DatabaseAccess database, Connection connection, List<String> obsolete)
       throws SQLException {
     return PooledConnections.withReadCommitted(
         connection,

@@ -2,8 +2,8 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.journal.Journal;
 import io.escrowmq.light.Outcome;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,7 +35,7 @@ final class JournalDirectory {
 
   private static final long NAMING_WAIT_MS = 2_000;
 
-  private final BusinessDatabase database;
+  private final DatabaseAccess database;
   private final Journal journal;
   private final boolean hasTenants;
   private final Map<Address, Identity> identities = new ConcurrentHashMap<>();
@@ -50,10 +50,10 @@ final class JournalDirectory {
 
   private record Address(String server, String location, String login) {}
 
-  JournalDirectory(BusinessDatabase database) {
+  JournalDirectory(DatabaseAccess database) {
     this.database = database;
-    this.journal = database.schema().map(Journal::inSchema).orElseGet(Journal::create);
-    this.hasTenants = database.listsTenants() || database.access().routing().isPresent();
+    this.journal = database.schema().name().map(Journal::inSchema).orElseGet(Journal::create);
+    this.hasTenants = database.listsTenants() || database.routing().isPresent();
   }
 
   /**
@@ -61,17 +61,15 @@ final class JournalDirectory {
    * include the targets of a routing data source. Such a target may be a read replica, so write
    * only for keys that have one of its {@link #ids}.
    */
-  Map<String, BusinessDatabase> candidates() {
-    Map<String, BusinessDatabase> all = new LinkedHashMap<>(database.tenants());
+  Map<String, DatabaseAccess> candidates() {
+    Map<String, DatabaseAccess> all = new LinkedHashMap<>(database.tenants());
     if (!database.listsTenants()) {
       database
-          .access()
           .routing()
           .ifPresent(routing ->
               routing
                   .getResolvedDataSources()
-                  .forEach(
-                      (key, target) -> all.put("target " + key, database.access().on(target))));
+                  .forEach((key, target) -> all.put("target " + key, database.on(target))));
     }
     return all;
   }
@@ -113,12 +111,10 @@ final class JournalDirectory {
             candidates()
                 .forEach((tenant, candidate) -> {
                   try {
-                    candidate
-                        .access()
-                        .withAutoCommit(connection -> {
-                          JournalTable table = new JournalTable(database, connection);
-                          return addressOf(table).equals(address) ? name(table) : "";
-                        });
+                    candidate.withAutoCommit(connection -> {
+                      JournalTable table = new JournalTable(database, connection);
+                      return addressOf(table).equals(address) ? name(table) : "";
+                    });
                   } catch (SQLException e) {
                     log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
                   }
@@ -163,8 +159,8 @@ final class JournalDirectory {
   }
 
   /** Returns whether the database has a journal with the row of a transaction. */
-  boolean hasRows(BusinessDatabase candidate) throws SQLException {
-    return candidate.access().hasRow(JournalTable.NAME, "state <> 'J'");
+  boolean hasRows(DatabaseAccess candidate) throws SQLException {
+    return candidate.hasRow(JournalTable.NAME, "state <> 'J'");
   }
 
   /** Answers a check-back. */
@@ -172,7 +168,7 @@ final class JournalDirectory {
     String id = JournalKeys.journalId(key).orElse("");
     Predicate<String> mayOwn =
         tenant -> id.isEmpty() || idsByTenant.getOrDefault(tenant, Set.of(id)).contains(id);
-    Map<Boolean, List<Map.Entry<String, BusinessDatabase>>> byChance =
+    Map<Boolean, List<Map.Entry<String, DatabaseAccess>>> byChance =
         candidates().entrySet().stream()
             .collect(Collectors.partitioningBy(it -> mayOwn.test(it.getKey())));
     SQLException failure = null;
@@ -197,14 +193,13 @@ final class JournalDirectory {
 
   /** A rollback needs every candidate's answer, because clones behind one proxy share an id. */
   private Optional<Outcome> outcomeAmong(
-      List<Map.Entry<String, BusinessDatabase>> candidates, String key) throws SQLException {
+      List<Map.Entry<String, DatabaseAccess>> candidates, String key) throws SQLException {
     Set<Outcome> answers = new HashSet<>();
     SQLException failure = null;
-    for (Map.Entry<String, BusinessDatabase> candidate : candidates) {
+    for (Map.Entry<String, DatabaseAccess> candidate : candidates) {
       try {
         candidate
             .getValue()
-            .access()
             .withAutoCommit(it -> outcomeIn(candidate.getKey(), it, key))
             .ifPresent(answers::add);
       } catch (SQLException e) {

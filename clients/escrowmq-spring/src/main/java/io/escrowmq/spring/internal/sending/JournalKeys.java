@@ -1,6 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.client.SharedClient;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -31,7 +31,7 @@ final class JournalKeys {
    * The prefix covers the servers, because only the cluster that holds a transaction can tell the
    * cleaner that its row is obsolete. One group uses two clusters during a migration.
    */
-  JournalKeys(String group, ServerAddress cluster) {
+  JournalKeys(String group, SharedClient.Address cluster) {
     String servers =
         Stream.of(cluster.servers().split(";", -1)).sorted().collect(Collectors.joining(";"));
     this.prefix = hash(group, servers).substring(0, 8) + "-";

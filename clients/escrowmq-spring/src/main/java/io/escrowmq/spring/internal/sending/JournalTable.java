@@ -1,7 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.journal.Journal;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -44,11 +43,11 @@ final class JournalTable {
     OTHER_LOCATION
   }
 
-  JournalTable(BusinessDatabase database, Connection connection) throws SQLException {
+  JournalTable(DatabaseAccess database, Connection connection) throws SQLException {
     String product = connection.getMetaData().getDatabaseProductName();
     this.connection = connection;
-    this.table = database.access().qualified(NAME);
-    this.schema = database.schema();
+    this.table = database.qualified(NAME);
+    this.schema = database.schema().name();
     this.postgres = product.startsWith("PostgreSQL");
     if (postgres) {
       // The table need not be in the first schema of the search path.

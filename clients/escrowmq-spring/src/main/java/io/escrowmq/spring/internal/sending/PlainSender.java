@@ -6,7 +6,6 @@ import io.escrowmq.light.Sent;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.messages.FailureNotices;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import java.time.Duration;
 import java.util.List;

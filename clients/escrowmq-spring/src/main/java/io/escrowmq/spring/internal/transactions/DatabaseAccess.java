@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.SqlErrors;
@@ -9,8 +8,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,24 +24,39 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The connections and catalog queries of a {@link BusinessDatabase}. Thread-safe. */
+/** The tenants, connections and catalog queries of the application's database. Thread-safe. */
 public final class DatabaseAccess {
   private static final Logger log = LoggerFactory.getLogger(DatabaseAccess.class);
 
-  private final BusinessDatabase database;
   private final DataSource source;
   private final TableSchema schema;
-  private final Function<DataSource, BusinessDatabase> tenantFactory;
+  private final @Nullable Supplier<Map<String, DataSource>> listedTenants;
 
   public DatabaseAccess(
-      BusinessDatabase database,
       DataSource source,
       TableSchema schema,
-      Function<DataSource, BusinessDatabase> tenantFactory) {
-    this.database = database;
+      @Nullable Supplier<Map<String, DataSource>> listedTenants) {
     this.source = source;
     this.schema = schema;
-    this.tenantFactory = tenantFactory;
+    this.listedTenants = listedTenants;
+  }
+
+  public TableSchema schema() {
+    return schema;
+  }
+
+  public boolean listsTenants() {
+    return listedTenants != null;
+  }
+
+  /** Returns the listed tenants by name, or else this database unless it {@link #needsTenant}. */
+  public Map<String, DatabaseAccess> tenants() {
+    if (listedTenants == null) {
+      return needsTenant() ? Map.of() : Map.of("", this);
+    }
+    Map<String, DatabaseAccess> all = new TreeMap<>();
+    listedTenants.get().forEach((name, tenant) -> all.put(name, on(tenant)));
+    return all;
   }
 
   public DataSource source() {
@@ -48,8 +64,8 @@ public final class DatabaseAccess {
   }
 
   /** Returns the database of one tenant. */
-  public BusinessDatabase on(DataSource tenant) {
-    return tenantFactory.apply(tenant);
+  public DatabaseAccess on(DataSource tenant) {
+    return new DatabaseAccess(tenant, schema, null);
   }
 
   /** Returns the routing data source behind any of Spring's proxies. */
@@ -166,10 +182,9 @@ public final class DatabaseAccess {
     if (CurrentTransaction.canCommitWrites()) {
       return inTransaction(query);
     }
-    return database.tenants().values().stream()
+    return tenants().values().stream()
         .findFirst()
         .orElseThrow(() -> new SQLException("the application has no tenant"))
-        .access()
         .read(query);
   }
 
@@ -180,13 +195,10 @@ public final class DatabaseAccess {
     return inspect(connection -> isPostgres(connection) && returnsRow(connection, sql));
   }
 
-  /**
-   * Returns whether the table exists for each of the {@link BusinessDatabase#tenants}, and can be
-   * read.
-   */
+  /** Returns whether the table exists for each of the {@link #tenants}, and can be read. */
   public boolean hasTable(String name) throws SQLException {
-    for (BusinessDatabase tenant : database.tenants().values()) {
-      if (!tenant.access().read(connection -> exists(connection, name))) {
+    for (DatabaseAccess tenant : tenants().values()) {
+      if (!tenant.read(connection -> exists(connection, name))) {
         return false;
       }
     }

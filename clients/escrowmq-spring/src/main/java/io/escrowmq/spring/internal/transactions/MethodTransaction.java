@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-import io.escrowmq.spring.BusinessDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -21,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param nested whether Spring calls the method after a savepoint
  */
 public record MethodTransaction(
-    BusinessDatabase database,
+    DatabaseAccess database,
     PlatformTransactionManager manager,
     TransactionDefinition definition,
     boolean nested) {
@@ -45,7 +44,7 @@ public record MethodTransaction(
     T result;
     try {
       requireIsolation(status);
-      result = database.access().inTransaction(connection -> runWatched(work, connection));
+      result = database.inTransaction(connection -> runWatched(work, connection));
       SilentRollbackDetector.verifiedSoFar();
     } catch (Failure e) {
       rollBack(status, e.cause);

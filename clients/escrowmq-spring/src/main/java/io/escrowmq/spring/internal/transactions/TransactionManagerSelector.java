@@ -1,13 +1,9 @@
 package io.escrowmq.spring.internal.transactions;
 
-import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.spring.SetupException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 
@@ -32,36 +28,23 @@ public record TransactionManagerSelector(
     PERHAPS
   }
 
-  /**
-   * Returns the manager for the database.
-   *
-   * @param preferred the only or the primary manager, if there is one
-   * @throws SetupException if several managers match
-   */
-  public PlatformTransactionManager select(@Nullable PlatformTransactionManager preferred) {
-    if (preferred != null && commits(preferred) != DatabaseMatch.OTHER) {
-      return preferred;
-    }
-    for (DatabaseMatch wanted : List.of(DatabaseMatch.THIS, DatabaseMatch.PERHAPS)) {
-      List<Map.Entry<String, PlatformTransactionManager>> fitting =
-          managers.entrySet().stream().filter(one -> commits(one.getValue()) == wanted).toList();
-      if (fitting.size() == 1) {
-        return fitting.get(0).getValue();
-      }
-      if (!fitting.isEmpty()) {
-        throw new SetupException(
-            "Several transaction managers match the database of the @EscrowListener methods: "
-                + String.join(", ", fitting.stream().map(Map.Entry::getKey).sorted().toList()),
-            "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that"
-                + " uses it.");
-      }
-    }
-    return new JdbcTransactionManager(target);
+  /** Returns the names of the managers that match the database best, in ascending order. */
+  public List<String> bestMatches() {
+    List<String> certain = matching(DatabaseMatch.THIS);
+    return certain.isEmpty() ? matching(DatabaseMatch.PERHAPS) : certain;
+  }
+
+  private List<String> matching(DatabaseMatch wanted) {
+    return managers.entrySet().stream()
+        .filter(it -> commits(it.getValue()) == wanted)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 
   /** Returns false if the manager is known to commit a resource other than the given database. */
-  public static boolean mayCommit(PlatformTransactionManager manager, BusinessDatabase database) {
-    DataSource target = DatabaseAccess.target(database.access().source());
+  public static boolean mayCommit(PlatformTransactionManager manager, DatabaseAccess database) {
+    DataSource target = DatabaseAccess.target(database.source());
     return new TransactionManagerSelector(target, Map.of()).commits(manager) != DatabaseMatch.OTHER;
   }
 

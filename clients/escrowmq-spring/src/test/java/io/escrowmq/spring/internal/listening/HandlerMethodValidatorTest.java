@@ -139,7 +139,7 @@ class HandlerMethodValidatorTest {
   @Test
   void aStepCommitsEvenIfAnInterceptorsTransactionRollsBack() {
     JdbcTemplate jdbc = new JdbcTemplate(source);
-    MethodTransaction step = database.transactions().defaultTransaction();
+    MethodTransaction step = database.transaction();
 
     new TransactionTemplate(own)
         .executeWithoutResult(interceptor -> {

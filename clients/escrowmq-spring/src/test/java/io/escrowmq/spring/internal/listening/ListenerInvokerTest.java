@@ -135,8 +135,7 @@ class ListenerInvokerTest {
             .of(credit.getAnnotation(EscrowListener.class), credit),
         method,
         (messages, attempt) ->
-            once.transactions()
-                .call(once.transactions().defaultTransaction(), method, "bank", messages, attempt),
+            new InboxTransactions(once).call(once.transaction(), method, "bank", messages, attempt),
         new ListenerInvoker.Collaborators(
             new MessageObservations(ObservationRegistry.NOOP), () -> null, interceptors, errors));
   }
@@ -237,8 +236,7 @@ class ListenerInvokerTest {
         };
 
     assertThat(
-            new OnceInDatabase(new BusinessDatabase(needsTenant), manager)
-                .transactions()
+            new InboxTransactions(new OnceInDatabase(new BusinessDatabase(needsTenant), manager))
                 .trouble()
                 .orElseThrow())
         .contains("no tenant is selected");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
-import io.escrowmq.spring.internal.messages.FailureNotices;
+import io.escrowmq.spring.internal.sending.FailureNotices;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

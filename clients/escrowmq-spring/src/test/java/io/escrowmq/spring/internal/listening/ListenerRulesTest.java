@@ -14,6 +14,7 @@ import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.ListenerInterceptor;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageDraft;

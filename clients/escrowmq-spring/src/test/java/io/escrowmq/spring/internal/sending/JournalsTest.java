@@ -60,8 +60,10 @@ class JournalsTest {
       throws SQLException {
     return tenant
         .access()
-        .withAutoCommit(
-            it -> new JournalDirectory(application).identify(new JournalTable(tenant, it)).id());
+        .withAutoCommit(it ->
+            new JournalDirectory(application.access())
+                .identify(new JournalTable(tenant.access(), it))
+                .id());
   }
 
   @Test
@@ -78,8 +80,8 @@ class JournalsTest {
     BusinessDatabase south = cloned("south");
     String key = keys.next(id(south, south), NOW_MS);
 
-    assertThat(new JournalDirectory(north).outcome(key)).isEqualTo(Outcome.UNKNOWN);
-    assertThat(new JournalDirectory(south).outcome(key)).isEqualTo(Outcome.ROLLBACK);
+    assertThat(new JournalDirectory(north.access()).outcome(key)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(new JournalDirectory(south.access()).outcome(key)).isEqualTo(Outcome.ROLLBACK);
     assertThat(rows(north)).isEmpty();
   }
 
@@ -96,11 +98,11 @@ class JournalsTest {
       application.createTables();
       application.create(ApplicationTable.OUTBOX);
       application.tenants().values().forEach(tenant -> row(tenant, "journal:" + NAME, "J"));
-      String id = id(application, application.access().on(south));
-      String committed = row(application.access().on(south), keys.next(id, NOW_MS), "C");
-      JournalDirectory journals = new JournalDirectory(application);
+      String id = id(application, new BusinessDatabase(south));
+      String committed = row(new BusinessDatabase(south), keys.next(id, NOW_MS), "C");
+      JournalDirectory journals = new JournalDirectory(application.access());
 
-      assertThat(id(application, application.access().on(north))).isEqualTo(id);
+      assertThat(id(application, new BusinessDatabase(north))).isEqualTo(id);
       assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
       assertThat(journals.outcome(keys.next(id, NOW_MS))).isEqualTo(Outcome.ROLLBACK);
 
@@ -119,12 +121,14 @@ class JournalsTest {
   void keysOfReleasedVersionsAreAnswered() throws SQLException {
     BusinessDatabase north = cloned("north");
     BusinessDatabase south = cloned("south");
-    JournalDirectory alone = new JournalDirectory(north);
+    JournalDirectory alone = new JournalDirectory(north.access());
     JournalDirectory both =
         new JournalDirectory(
-            north.withTenants(
-                EscrowTenants.of(
-                    Map.of("north", north.access().source(), "south", south.access().source()))));
+            north
+                .withTenants(
+                    EscrowTenants.of(
+                        Map.of("north", north.access().source(), "south", south.access().source())))
+                .access());
 
     assertThat(alone.outcome(row(north, NAME + ".1", "C"))).isEqualTo(Outcome.COMMIT);
     assertThat(alone.outcome(NAME + ".2")).isEqualTo(Outcome.ROLLBACK);
@@ -159,7 +163,7 @@ class JournalsTest {
             Stream.generate(() -> new Object[] {stopped.next(id, OLD_MS)}).limit(10_001).toList());
 
     new JournalCleaner(
-            new JournalDirectory(application), keys, () -> Optional.of(Set.of(undecided)))
+            new JournalDirectory(application.access()), keys, () -> Optional.of(Set.of(undecided)))
         .clean(NOW_MS);
 
     assertThat(rows(south)).containsExactlyInAnyOrderElementsOf(kept);
@@ -170,7 +174,7 @@ class JournalsTest {
     BusinessDatabase database = cloned("north");
     String id = id(database, database);
     JournalCleaner cleaner =
-        new JournalCleaner(new JournalDirectory(database), keys, Optional::empty);
+        new JournalCleaner(new JournalDirectory(database.access()), keys, Optional::empty);
     String foreign = row(database, new JournalKeys("bank", CLUSTER).next(id, OLD_MS), "C");
     String unconfirmed = row(database, keys.next(id, OLD_MS), "C");
     String confirmed = row(database, keys.next(id, OLD_MS), "C");

@@ -3,6 +3,8 @@ package io.escrowmq.spring.internal.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -61,14 +63,14 @@ class TransactionManagerSelectorTest {
     Map<String, PlatformTransactionManager> all =
         Map.of("bank", ofBank, "archive", ofArchive, "kafka", ofKafka);
 
-    assertThat(new TransactionManagerSelector(bank, all).select(null)).isSameAs(ofBank);
-    assertThat(new TransactionManagerSelector(bank, all).select(ofArchive)).isSameAs(ofBank);
-    assertThat(new TransactionManagerSelector(bank, all).select(ofKafka)).isSameAs(ofBank);
+    assertThat(select(all, null)).isSameAs(ofBank);
+    assertThat(select(all, ofArchive)).isSameAs(ofBank);
+    assertThat(select(all, ofKafka)).isSameAs(ofBank);
   }
 
   @Test
   void whereNoneCommitsInTheDatabaseThereIsANewOne() {
-    assertThat(new TransactionManagerSelector(bank, Map.of("kafka", ofKafka)).select(ofKafka))
+    assertThat(select(Map.of("kafka", ofKafka), ofKafka))
         .isInstanceOfSatisfying(
             DataSourceTransactionManager.class,
             made -> assertThat(made.getDataSource()).isSameAs(bank));
@@ -79,10 +81,17 @@ class TransactionManagerSelectorTest {
     Map<String, PlatformTransactionManager> both =
         Map.of("one", ofBank, "other", new DataSourceTransactionManager(bank));
 
-    assertThat(new TransactionManagerSelector(bank, both).select(ofBank)).isSameAs(ofBank);
-    assertThatThrownBy(() -> new TransactionManagerSelector(bank, both).select(null))
+    assertThat(select(both, ofBank)).isSameAs(ofBank);
+    assertThatThrownBy(() -> select(both, null))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("one, other")
         .hasMessageContaining("@Primary");
+  }
+
+  private PlatformTransactionManager select(
+      Map<String, PlatformTransactionManager> managers, PlatformTransactionManager preferred) {
+    return OnceInDatabase.among(new BusinessDatabase(bank), managers, preferred)
+        .transaction()
+        .manager();
   }
 }

@@ -155,7 +155,7 @@ public final class InboxWorkload implements Workload {
 
   private static void startersJournal(CostRun run, Connection connection, DataSource source)
       throws SQLException {
-    JournalTable table = new JournalTable(new BusinessDatabase(source), connection);
+    JournalTable table = new JournalTable(new BusinessDatabase(source).access(), connection);
     String name = table.addName();
     assertThat(table.names()).contains(name);
     table.insert("key", table.location());

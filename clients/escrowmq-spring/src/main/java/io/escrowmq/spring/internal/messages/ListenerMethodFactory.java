@@ -1,12 +1,10 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.PayloadConverter;
-import io.escrowmq.spring.internal.messages.HeaderValues;
-import io.escrowmq.spring.internal.messages.PayloadType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.messaging.Message;
@@ -20,7 +18,7 @@ import org.springframework.messaging.support.GenericMessage;
 /** Supplies the arguments of listener methods: headers as in Spring Messaging, and payloads. */
 public final class ListenerMethodFactory extends DefaultMessageHandlerMethodFactory {
 
-  public ListenerMethodFactory(PayloadConverter converter) {
+  public ListenerMethodFactory(BiFunction<Message<?>, PayloadType, Object> converter) {
     setArgumentResolvers(
         List.of(
             new HeaderMethodArgumentResolver(HeaderValues.conversionService(), null),
@@ -33,10 +31,10 @@ public final class ListenerMethodFactory extends DefaultMessageHandlerMethodFact
    * reject an empty body, which is a valid Protobuf message.
    */
   private static final class PayloadResolver implements HandlerMethodArgumentResolver {
-    private final PayloadConverter converter;
+    private final BiFunction<Message<?>, PayloadType, Object> converter;
     private final Map<MethodParameter, PayloadType> types = new ConcurrentHashMap<>();
 
-    PayloadResolver(PayloadConverter converter) {
+    PayloadResolver(BiFunction<Message<?>, PayloadType, Object> converter) {
       this.converter = converter;
     }
 
@@ -63,7 +61,7 @@ public final class ListenerMethodFactory extends DefaultMessageHandlerMethodFact
       PayloadType type = types.computeIfAbsent(parameter, PayloadType::of);
       return type.getParameterType().isInstance(message.getPayload())
           ? message.getPayload()
-          : converter.read(message, type);
+          : converter.apply(message, type);
     }
   }
 }

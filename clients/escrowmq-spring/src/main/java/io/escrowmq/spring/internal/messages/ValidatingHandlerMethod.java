@@ -1,14 +1,15 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.messages;
 
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 import org.springframework.util.ReflectionUtils;
 
 /** A listener method whose arguments are validated before the call. Thread-safe. */
-final class ValidatingHandlerMethod extends InvocableHandlerMethod {
+public final class ValidatingHandlerMethod extends InvocableHandlerMethod {
 
   /**
    * Resolves the arguments. The method is protected, and the application's own {@code
@@ -23,9 +24,10 @@ final class ValidatingHandlerMethod extends InvocableHandlerMethod {
               Object[].class));
 
   private final InvocableHandlerMethod method;
-  private final ArgumentValidator validator;
+  private final Consumer<@Nullable Object[]> validator;
 
-  ValidatingHandlerMethod(InvocableHandlerMethod method, ArgumentValidator validator) {
+  public ValidatingHandlerMethod(
+      InvocableHandlerMethod method, Consumer<@Nullable Object[]> validator) {
     super(method);
     this.method = method;
     this.validator = validator;
@@ -39,7 +41,7 @@ final class ValidatingHandlerMethod extends InvocableHandlerMethod {
         (Object[])
             Objects.requireNonNull(
                 ReflectionUtils.invokeMethod(RESOLVE_ARGUMENTS, method, message, provided));
-    validator.validate(arguments);
+    validator.accept(arguments);
     return arguments;
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.messages;
+package io.escrowmq.spring.internal.sending;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
@@ -26,13 +26,13 @@ public record ListenerRetryPolicy(
     List<Class<? extends Throwable>> notRetried,
     boolean ofDeadLetters) {
 
-  static final int UNLIMITED = Integer.MAX_VALUE;
+  public static final int UNLIMITED = Integer.MAX_VALUE;
 
   /**
    * The maximum delay before an ordered listener retries a message. It is short, because all later
    * messages of the queue wait too.
    */
-  static final Duration MAX_ORDERED_BACK_OFF = Duration.ofSeconds(30);
+  public static final Duration MAX_ORDERED_BACK_OFF = Duration.ofSeconds(30);
 
   /** The minimum delay before an unordered message is redelivered. */
   public static final Duration MIN_BACK_OFF = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ public record ListenerRetryPolicy(
    */
   private static final String HISTORY = "EMQ_FAILED_ATTEMPTS";
 
-  ListenerRetryPolicy(
+  public ListenerRetryPolicy(
       int maxAttempts, List<Duration> backOffs, List<Class<? extends Throwable>> notRetried) {
     this(maxAttempts, backOffs, notRetried, false);
   }
@@ -53,7 +53,7 @@ public record ListenerRetryPolicy(
    * explicitly, because the server would choose a delay from the message's total number of
    * attempts, which includes those of the original listener.
    */
-  static ListenerRetryPolicy forDeadLetters(int maxAttempts) {
+  public static ListenerRetryPolicy forDeadLetters(int maxAttempts) {
     return new ListenerRetryPolicy(maxAttempts, DelayLevels.defaultBackoffs(), List.of(), true);
   }
 
@@ -62,12 +62,12 @@ public record ListenerRetryPolicy(
    * because the client's count includes the attempts of the original listener; {@link
    * ListenerInvoker} enforces {@code maxAttempts} instead.
    */
-  int limit() {
+  public int limit() {
     return ofDeadLetters ? UNLIMITED : maxAttempts;
   }
 
   /** Returns the number of this listener's attempt for a delivery, starting at 1. */
-  int number(Received message) {
+  public int number(Received message) {
     int stored = Wire.stored(message).earlierAttempts();
     return message.attempt() - (ofDeadLetters ? stored - failuresAsDeadLetter(message, stored) : 0);
   }
@@ -91,18 +91,18 @@ public record ListenerRetryPolicy(
   }
 
   /** Formats the attempt and the maximum for a log line. */
-  String describe(int attempt) {
+  public String describe(int attempt) {
     return attempt + (maxAttempts == UNLIMITED ? "" : " of " + maxAttempts);
   }
 
   /** Returns whether a redelivery may succeed after this failure. */
-  boolean isRetriable(Throwable failure) {
+  public boolean isRetriable(Throwable failure) {
     return CauseChain.of(failure)
         .noneMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
   /** Returns the delay before the next delivery; empty for the default delays. */
-  Optional<Duration> backOffAfter(int attempt, boolean ordered) {
+  public Optional<Duration> backOffAfter(int attempt, boolean ordered) {
     if (backOffs.isEmpty()) {
       return Optional.empty();
     }

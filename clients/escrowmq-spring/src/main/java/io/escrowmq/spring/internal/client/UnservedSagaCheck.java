@@ -1,7 +1,6 @@
-package io.escrowmq.spring.internal.sagas;
+package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.saga.Saga;
-import io.escrowmq.spring.Sagas;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Thread-safe.
  */
 public final class UnservedSagaCheck {
-  private static final Logger log = LoggerFactory.getLogger(Sagas.class);
+  private static final Logger log = LoggerFactory.getLogger("io.escrowmq.spring.Sagas");
   private static final int MAX_REMEMBERED_NAMES = 1_000;
 
   private final Set<String> checked = ConcurrentHashMap.newKeySet();

@@ -1,7 +1,5 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.internal.messages.MessageArguments;
-import io.escrowmq.spring.internal.messages.PayloadType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Arrays;

@@ -1,0 +1,195 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Implementation;
+import io.escrowmq.spring.ListenerDefaults;
+import io.escrowmq.spring.ListenerState;
+import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Creates and runs a container for each of an application's listeners. Thread-safe. */
+public final class ListenerRegistry implements Implementation.Listeners {
+
+  private static final Logger log = LoggerFactory.getLogger(EscrowListeners.class);
+
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+
+  private final SingletonSupplier<InboxTransactions> inbox;
+  private final Supplier<MessageHandlerMethodFactory> methods;
+  private final ObjectProvider<OnceInDatabase> database;
+  private final Supplier<ObservationRegistry> registry;
+  private final Supplier<EscrowTemplate> template;
+  private final ListenerScanner scanner = new ListenerScanner();
+
+  /** The containers by group. */
+  private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
+
+  public ListenerRegistry(
+      Supplier<MessageHandlerMethodFactory> methods,
+      ObjectProvider<OnceInDatabase> database,
+      Supplier<ObservationRegistry> registry,
+      Supplier<EscrowTemplate> template) {
+    this.methods = methods;
+    this.database = database;
+    this.registry = registry;
+    this.template = template;
+    this.inbox = SingletonSupplier.of(() -> new InboxTransactions(database.getObject()));
+  }
+
+  @Override
+  public void add(Object bean, String name) {
+    scanner.add(bean, name);
+  }
+
+  @Override
+  public synchronized void start(
+      @Nullable ConfigurableBeanFactory beans,
+      Function<BeanFactory, SharedClient> client,
+      ListenerDefaults defaults) {
+    if (beans instanceof ConfigurableListableBeanFactory factory) {
+      scanner.addRemainingBeans(factory);
+    }
+    // Validates all listeners before any of them waits for a server.
+    running.putAll(containers(beans, client, defaults));
+    databaseProblem().ifPresent(log::error);
+
+    running.values().forEach(ListenerContainer::start);
+    // Stop waiting at the first listener that reaches no server, because the others would time
+    // out too. The application starts anyway.
+    for (ListenerContainer container : running.values()) {
+      if (!container.awaitStart(START_TIMEOUT)) {
+        break;
+      }
+    }
+  }
+
+  private Map<String, ListenerContainer> containers(
+      @Nullable ConfigurableBeanFactory beans,
+      Function<BeanFactory, SharedClient> client,
+      ListenerDefaults defaults) {
+    Map<String, ListenerContainer> all = new LinkedHashMap<>();
+    if (scanner.listeners().isEmpty()) {
+      return all;
+    }
+    ConfigurableBeanFactory application =
+        Objects.requireNonNull(beans, "the bean factory is not set");
+    ListenerFactory factory =
+        new ListenerFactory(
+            application,
+            client.apply(application),
+            methods.get(),
+            database,
+            inbox::obtain,
+            new MessageObservations(registry.get()),
+            template);
+    for (ListenerFactory.AnnotatedMethod one : scanner.listeners()) {
+      ListenerContainer container = factory.container(one, defaults);
+      String group = container.listenerConfig().group();
+      ListenerContainer other = all.putIfAbsent(group, container);
+      if (other != null) {
+        throw new SetupException(
+            "Two listeners have the group "
+                + group
+                + ", so each would receive part of the other's messages: "
+                + other
+                + " and "
+                + one.method(),
+            "Give each listener its own group. To receive several payload types in one group, use @EscrowHandler methods.");
+      }
+    }
+    return all;
+  }
+
+  /**
+   * The lock is not held during the wait, because a listener that is finishing its last message may
+   * call {@link #pause}.
+   */
+  @Override
+  public void stop() {
+    List<CompletableFuture<?>> ends = new ArrayList<>();
+    synchronized (this) {
+      running.values().forEach(container -> ends.add(container.stop()));
+    }
+    ends.forEach(CompletableFuture::join);
+    synchronized (this) {
+      running.clear();
+    }
+  }
+
+  @Override
+  public synchronized List<ListenerState> states() {
+    return running.values().stream().map(ListenerContainer::state).toList();
+  }
+
+  @Override
+  public void pause(String group) {
+    listener(group).pause();
+  }
+
+  @Override
+  public void resume(String group) {
+    listener(group).resume();
+  }
+
+  private synchronized ListenerContainer listener(String group) {
+    ListenerContainer container = running.get(group);
+    if (container == null) {
+      throw new IllegalArgumentException(
+          "no listener has the group " + group + "; the existing groups are " + running.keySet());
+    }
+    return container;
+  }
+
+  @Override
+  public List<String> problems() {
+    return Stream.of(databaseProblem().stream(), scanner.problems().stream(), receiving())
+        .flatMap(lines -> lines)
+        .toList();
+  }
+
+  @Override
+  public boolean usesInbox() {
+    return scanner.listeners().stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
+        && database.getIfAvailable() != null;
+  }
+
+  private Optional<String> databaseProblem() {
+    return usesInbox() ? inbox.obtain().trouble() : Optional.empty();
+  }
+
+  private synchronized Stream<String> receiving() {
+    return running.values().stream()
+        .flatMap(one -> one.trouble().map(reason -> one + ": " + reason).stream())
+        .toList()
+        .stream();
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return !running.isEmpty();
+  }
+}
