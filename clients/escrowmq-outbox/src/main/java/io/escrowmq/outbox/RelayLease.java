@@ -77,14 +77,7 @@ final class RelayLease {
       load();
       current = entry(LEASE);
     }
-    if (!current.equals(before)) {
-      unchangedSinceMs = context.nowMs();
-    }
-    boolean foreign = current.holder() != NO_HOLDER && current.holder() != holder;
-    if (!foreign || before == null || current.equals(before)) {
-      vacantAtMs = context.nowMs();
-    }
-    if (foreign && context.nowMs() - unchangedSinceMs < TIMEOUT_MS) {
+    if (isHeldByOther(before, current)) {
       return false;
     }
     epoch = Math.max(highestEpoch, current.epoch()) + 1;
@@ -106,6 +99,17 @@ final class RelayLease {
     load();
     soleBroker = entry(LEASE).soleBroker();
     return true;
+  }
+
+  private boolean isHeldByOther(@Nullable Entry before, Entry current) {
+    if (!current.equals(before)) {
+      unchangedSinceMs = context.nowMs();
+    }
+    boolean foreign = current.holder() != NO_HOLDER && current.holder() != holder;
+    if (!foreign || before == null || current.equals(before)) {
+      vacantAtMs = context.nowMs();
+    }
+    return foreign && context.nowMs() - unchangedSinceMs < TIMEOUT_MS;
   }
 
   /** Returns false if another relay has the lease, or the database has gone back in time. */

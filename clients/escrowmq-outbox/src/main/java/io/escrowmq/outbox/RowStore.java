@@ -43,11 +43,12 @@ final class RowStore {
     String condition(List<@Nullable Object> values);
 
     static Filter message(String id) {
-      return values -> " and " + in("message_id", List.of(id), values);
+      return (List<@Nullable Object> values) -> " and " + in("message_id", List.of(id), values);
     }
 
     static Filter retriable(List<String> topics) {
-      return values -> " and " + IS_RETRIABLE + " and " + in("topic", topics, values);
+      return (List<@Nullable Object> values) ->
+          " and " + IS_RETRIABLE + " and " + in("topic", topics, values);
     }
   }
 

@@ -127,7 +127,8 @@ class PostgresOutboxIT extends OutboxContract {
   void trustsNoEmptyResultOfAFormerPrimary() throws Exception {
     database.execute("set default_transaction_read_only = on");
     try (RelayConnection connection = new RelayConnection(database.pool(Callable::call))) {
-      assertThatThrownBy(() -> new RowStore(connection, TABLE).ids(RowStates.BLOCKED, 0, null))
+      assertThatThrownBy(
+              () -> new RowStore(connection, TABLE).ids(RowStates.BLOCKED, 0, RowStore.Filter.ALL))
           .matches(SqlErrors::isReadOnly);
     }
   }

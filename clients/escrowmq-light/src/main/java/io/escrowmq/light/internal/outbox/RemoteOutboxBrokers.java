@@ -87,7 +87,11 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
             .with("sequence", Long.MAX_VALUE)
             .withBody(OutboxCodec.encodeBatch(empty, List.of(message)));
     return ask(broker, request, "checking the permission for topic " + topic, HANDLED_CODES)
-        .thenApply(response -> response.field("result").equals("POSITION"));
+        // The topic of sagas refuses the empty body, but only after its own permission has passed.
+        .thenApply(response ->
+            response.field("result").equals("POSITION")
+                || OutboxCodec.decodeRefusals(response.body(), 1).stream()
+                    .noneMatch(refusal -> refusal.reason().startsWith("user ")));
   }
 
   private static Target targetOf(String properties, List<QueueName> queues) {
