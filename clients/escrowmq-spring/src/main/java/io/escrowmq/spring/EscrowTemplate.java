@@ -128,6 +128,10 @@ public class EscrowTemplate {
     return converter.read(message, wanted);
   }
 
+  void sendOnce(Object payload, MessageDraft message) {
+    outbox.events.sendOnce(payload, message, () -> send(message));
+  }
+
   TransactionMode mode() {
     return outbox.mode();
   }

@@ -4,6 +4,7 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.AfterCommitPath;
 import io.escrowmq.spring.internal.sending.CommitPath;
@@ -34,6 +35,7 @@ public final class Outbox implements AutoCloseable {
   private final CommitPath path;
   private final CommitPath afterCommit;
   private final OutboxSettings settings;
+  final ExternalizedEvents events = new ExternalizedEvents();
 
   Outbox(PlainSender plain, CommitPath path) {
     this(
@@ -58,6 +60,28 @@ public final class Outbox implements AutoCloseable {
   /** Returns the running relays, one for each tenant's table {@code escrow_outbox}. */
   public List<OutboxRelay> relays() {
     return databasePaths().map(DatabasePaths::relays).orElseGet(List::of);
+  }
+
+  /**
+   * Applies {@link OutboxRelay#flush} to each tenant's table, and returns the number of unsent
+   * rows.
+   *
+   * @throws IllegalStateException if a table cannot be read
+   */
+  public long flush(Duration timeout) {
+    return databasePaths().map(paths -> paths.flush(timeout)).orElse(0L);
+  }
+
+  /** Checks the table that the mode needs, and returns a line if it is missing. */
+  public List<String> problems() {
+    return databasePaths().flatMap(DatabasePaths::missingTable).stream().toList();
+  }
+
+  /**
+   * Whether the application sends in transactions, and the last {@link #problems} fail them all.
+   */
+  public boolean failsAllSends() {
+    return databasePaths().filter(DatabasePaths::failsAllSends).isPresent();
   }
 
   /** Returns the database once {@link TransactionMode#ENQUEUE} is selected. Does not block. */

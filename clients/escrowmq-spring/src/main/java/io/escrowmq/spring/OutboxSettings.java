@@ -14,13 +14,15 @@ import java.util.Optional;
  * @param compressBatches whether the bodies in a record batch are compressed with zlib
  * @param maxBodyBytes the largest body that a send accepts. If empty, the server's limit applies,
  *     and 4 MiB for the rows of {@link TransactionMode#OUTBOX}
+ * @param relay false if this process leaves the rows of {@code escrow_outbox} to other processes
  */
 public record OutboxSettings(
     Optional<String> group,
     TransactionMode transactions,
     Duration commitPatience,
     boolean compressBatches,
-    Optional<Integer> maxBodyBytes) {
+    Optional<Integer> maxBodyBytes,
+    boolean relay) {
 
   /** The default commit timeout, which is longer than a server restart or a failover takes. */
   public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(8);
@@ -39,6 +41,16 @@ public record OutboxSettings(
       throw new IllegalArgumentException(
           "the maximum body size must be positive, not " + maxBodyBytes.get());
     }
+  }
+
+  /** Creates settings with a relay. */
+  public OutboxSettings(
+      Optional<String> group,
+      TransactionMode transactions,
+      Duration commitPatience,
+      boolean compressBatches,
+      Optional<Integer> maxBodyBytes) {
+    this(group, transactions, commitPatience, compressBatches, maxBodyBytes, true);
   }
 
   /** Creates settings with the default limit for bodies. */

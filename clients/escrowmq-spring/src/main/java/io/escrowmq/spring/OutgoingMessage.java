@@ -130,7 +130,7 @@ public final class OutgoingMessage {
 
   /** See {@link EscrowTemplate#send}. */
   public void send(Object payload) {
-    template.send(draftOf(payload));
+    template.sendOnce(payload, draftOf(payload));
   }
 
   /** See {@link EscrowTemplate#sendForReceipt}. */

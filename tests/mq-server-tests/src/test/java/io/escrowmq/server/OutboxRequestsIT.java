@@ -93,6 +93,7 @@ final class OutboxRequestsIT {
                   < 300);
       OutboxBrokers brokers = new RemoteOutboxBrokers(client);
       assertThat(brokers.brokers().get()).hasSize(brokerCount);
+      assertThat(brokers.acceptedTopics(List.of(TOPIC)).get()).containsExactly(TOPIC);
       messagesGoWherePlainSendsGo(client, brokers);
       for (String broker : brokers.brokers().get()) {
         theLargestBatchStartsASaga(client, brokers, broker);

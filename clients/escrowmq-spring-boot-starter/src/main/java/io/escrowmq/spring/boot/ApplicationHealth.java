@@ -44,8 +44,9 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     beans
         .getBeanProvider(IntakeMonitor.class)
         .ifAvailable(it -> problems.put("intake", it.problems()));
-    problems.values().removeIf(List::isEmpty);
     Outbox outbox = beans.getBean(Outbox.class);
+    problems.put("tables", outbox.problems());
+    problems.values().removeIf(List::isEmpty);
     boolean healthy = server.up() && problems.isEmpty();
     Map<String, Object> tables = new TreeMap<>();
     for (Map.Entry<OutboxRelay, OutboxStatus> table :
@@ -63,7 +64,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     }
     // With an outbox, transactions commit during a broker outage, which also fails the listeners.
     boolean usable = server.up() || outbox.mode() == TransactionMode.OUTBOX;
-    return new ApplicationHealth(usable ? "DEGRADED" : "DOWN", details);
+    return new ApplicationHealth(usable && !outbox.failsAllSends() ? "DEGRADED" : "DOWN", details);
   }
 
   static Map<String, Object> detailsOf(OutboxStatus table) {

@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -127,16 +126,18 @@ public class EscrowAutoConfiguration {
       EscrowClientProperties properties,
       EscrowCommitProperties commit,
       EscrowSendProperties send,
-      @Value("${spring.application.name:}") String application,
+      Environment environment,
       ObjectProvider<BusinessDatabase> database) {
     return Outboxes.create(
         address,
         new OutboxSettings(
-            group(properties.group(), application),
+            group(
+                properties.group(), environment.resolvePlaceholders("${spring.application.name:}")),
             properties.transactions(),
             commit.timeout(),
             send.compressBatches(),
-            send.maxBodyBytes()),
+            send.maxBodyBytes(),
+            environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true)),
         Optional.ofNullable(database.getIfAvailable()));
   }
 

@@ -44,8 +44,7 @@ class IntegrationsConfiguration {
     @ConditionalOnMissingBean
     ModulithExternalizer escrowModulithExternalizer(
         ConfigurableListableBeanFactory beans, Environment environment) {
-      return new ModulithExternalizer(
-          beans, environment.containsProperty("escrowmq.modulith.enabled"));
+      return new ModulithExternalizer(beans, environment);
     }
   }
 

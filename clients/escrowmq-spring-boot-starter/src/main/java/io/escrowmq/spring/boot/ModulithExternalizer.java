@@ -2,8 +2,12 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.OutgoingMessage;
+import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -15,8 +19,11 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.core.env.Environment;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.SpelEvaluationException;
+import org.springframework.expression.spel.SpelMessage;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.messaging.Message;
@@ -45,6 +52,9 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
 
   private final Supplier<Optional<EventExternalizationConfiguration>> configuration;
   private final Supplier<EscrowTemplate> template;
+  private final Environment environment;
+  private final boolean explicit;
+  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
   private final StandardEvaluationContext context = new StandardEvaluationContext();
   private final ConcurrentLruCache<String, Expression> expressions =
       new ConcurrentLruCache<>(
@@ -52,15 +62,13 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
           text ->
               new SpelExpressionParser().parseExpression(text, ParserContext.TEMPLATE_EXPRESSION));
 
-  /**
-   * Creates the listener. No bean is resolved before the first event.
-   *
-   * @param besideOthers whether events are sent even if the application has another externalizer
-   */
-  ModulithExternalizer(ConfigurableListableBeanFactory beans, boolean besideOthers) {
+  /** Creates the listener. No bean is resolved before the first event. */
+  ModulithExternalizer(ConfigurableListableBeanFactory beans, Environment environment) {
+    this.environment = environment;
+    this.explicit = environment.containsProperty("escrowmq.modulith.enabled");
     this.configuration =
         SingletonSupplier.of(() ->
-            !besideOthers && hasOtherExternalizer(beans)
+            !explicit && hasOtherExternalizer(beans)
                 ? Optional.<EventExternalizationConfiguration>empty()
                 : Optional.of(configurationIn(beans)))
             ::obtain;
@@ -116,20 +124,31 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
     }
   }
 
-  /** Evaluates expressions and headers on the mapped event, as Modulith does for Kafka. */
   private void send(Object event, EventExternalizationConfiguration rules) {
     RoutingTarget target = rules.determineTarget(event);
     Object payload = rules.map(event);
     OutgoingMessage message = template.get().to(topicOf(target.getTarget(), event, payload));
+    // As in Modulith, a key is an expression only if it begins with one.
     Optional.ofNullable(target.getKey())
-        .flatMap(key -> evaluate(key, payload))
+        .map(key -> key.startsWith("#{") ? evaluate(key, event, payload) : key)
+        .filter(key -> !key.isEmpty())
         .ifPresent(message::orderingKey);
-    message.send(
-        payload instanceof Message<?>
-            ? payload
-            : MessageBuilder.withPayload(payload)
-                .copyHeaders(rules.getHeadersFor(payload))
-                .build());
+    Message<?> content =
+        payload instanceof Message<?> given
+            ? given
+            : MessageBuilder.withPayload(payload).copyHeaders(rules.getHeadersFor(payload)).build();
+    if (explicit) {
+      message.send(content);
+      return;
+    }
+    if (reported.add(event.getClass())) {
+      log.warn(
+          "The starter sends {} to {}. If the application forwards these events too, they can arrive"
+              + " twice: set escrowmq.modulith.enabled to false in that case, and otherwise to true",
+          event.getClass().getName(),
+          message.topic());
+    }
+    ExternalizedEvents.externalize(content, () -> message.send(content));
   }
 
   private String topicOf(String target, Object event, Object payload) {
@@ -137,19 +156,28 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
     if (("." + event.getClass().getName()).endsWith("." + target)) {
       return target.replace('.', '-').replace('$', '-');
     }
-    return evaluate(target, payload)
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "the target "
-                    + target
-                    + " of "
-                    + event.getClass().getName()
-                    + " is null or empty: it must yield a topic"));
+    String text = environment.resolveRequiredPlaceholders(target);
+    // A router's literal target is never evaluated, because it may contain data.
+    String topic =
+        target.startsWith("#{") || target.startsWith("${") ? evaluate(text, event, payload) : text;
+    if (topic.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the target %s of %s is null or empty: it must yield a topic"
+              .formatted(target, event.getClass().getName()));
+    }
+    return topic;
   }
 
-  private Optional<String> evaluate(String text, Object payload) {
-    // As in Modulith, a text is an expression only if it begins with one.
-    Object value = text.startsWith("#{") ? expressions.get(text).getValue(context, payload) : text;
-    return Optional.ofNullable(value).map(Object::toString).filter(it -> !it.isEmpty());
+  /** Evaluates on the mapped event, as Modulith does, or on the original if a member is missing. */
+  private String evaluate(String text, Object event, Object payload) {
+    try {
+      return Objects.toString(expressions.get(text).getValue(context, payload), "");
+    } catch (SpelEvaluationException e) {
+      if (e.getMessageCode() != SpelMessage.METHOD_NOT_FOUND
+          && e.getMessageCode() != SpelMessage.PROPERTY_OR_FIELD_NOT_READABLE) {
+        throw e;
+      }
+      return Objects.toString(expressions.get(text).getValue(context, event), "");
+    }
   }
 }

@@ -35,7 +35,10 @@ final class UnknownSettings {
               names("escrowmqclient", EscrowClientProperties.class),
               names("escrowmqclient", EscrowTableProperties.class),
               names("escrowmqclientcommit", EscrowCommitProperties.class),
-              Stream.of("escrowmqclientcommittimeout", "escrowmqmodulithenabled"),
+              Stream.of(
+                  "escrowmqclientcommittimeout",
+                  "escrowmqclientrelayenabled",
+                  "escrowmqmodulithenabled"),
               names("escrowmqclientinbox", EscrowInboxProperties.class),
               names("escrowmqclientsend", EscrowSendProperties.class),
               names("escrowmqclientlistener", EscrowListenerProperties.class),

@@ -17,17 +17,21 @@ public final class BoundedWait {
   private BoundedWait() {}
 
   /** Runs a task on a new thread, which has neither the caller's transaction nor its tenant. */
-  public static void onNewThread(String purpose, Runnable task, long timeoutMs) {
-    await(CompletableFuture.runAsync(task, it -> DaemonThreads.start(purpose, it)), timeoutMs);
+  public static boolean onNewThread(String purpose, Runnable task, long timeoutMs) {
+    return await(
+        CompletableFuture.runAsync(task, it -> DaemonThreads.start(purpose, it)), timeoutMs);
   }
 
-  public static void await(Future<?> work, long timeoutMs) {
+  /** Returns whether the work has succeeded. */
+  public static boolean await(Future<?> work, long timeoutMs) {
     try {
       work.get(timeoutMs, TimeUnit.MILLISECONDS);
+      return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | ExecutionException e) {
       log.debug("Background work has not succeeded within {} ms", timeoutMs, e);
     }
+    return false;
   }
 }

@@ -42,7 +42,7 @@ public final class InboxTransactions {
 
   /**
    * Returns the reason why listeners cannot run yet; their messages are retried until they can.
-   * Queries the database until the table has been found once.
+   * Queries the database until the table has been found, and again after a failed insert.
    */
   public Optional<String> trouble() {
     if (ready) {
@@ -165,7 +165,12 @@ public final class InboxTransactions {
         throw new IllegalStateException("two different messages have the id " + message.id());
       }
     }
-    return inbox.insertEach(connection, group, bodies);
+    try {
+      return inbox.insertEach(connection, group, bodies);
+    } catch (SQLException e) {
+      ready = false;
+      throw e;
+    }
   }
 
   /** Reports the commit of a listener's transaction to its attempt. */

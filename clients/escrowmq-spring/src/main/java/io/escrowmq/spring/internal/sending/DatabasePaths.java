@@ -6,6 +6,7 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.client.BoundedWait;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
           + " or set escrowmq.client.create-tables=always";
 
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
+  private static final long CHECK_WAIT_MS = 1_000;
   private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
 
   private final TransactionMode mode;
@@ -49,6 +51,8 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
           2, DaemonThreads.factory("tables"), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
+  private volatile boolean joined;
+  private volatile Optional<String> missingTable = Optional.empty();
 
   private record Selection(TransactionMode mode, CommitPath path) {}
 
@@ -66,6 +70,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
 
   @Override
   public Participant join() {
+    joined = true;
     startBackgroundWork();
     try {
       return selected().path().join();
@@ -87,14 +92,50 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
    */
   public void resume() {
     startBackgroundWork();
+    checkTables();
+    missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
+  }
+
+  /** In the mode {@code auto}, an application needs no table until it sends in a transaction. */
+  public Optional<String> missingTable() {
+    if (mode == TransactionMode.AUTO && !joined) {
+      return Optional.empty();
+    }
+    BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
+    return missingTable;
+  }
+
+  public boolean failsAllSends() {
+    return joined && missingTable.isPresent() && !database.listsTenants();
+  }
+
+  private void checkTables() {
     try {
-      if (!database.tenants().isEmpty()
-          && selected().mode() == TransactionMode.HALF
-          && !database.access().hasTable(JournalTable.NAME)) {
-        throw new IllegalStateException(NO_JOURNAL);
-      }
-    } catch (SQLException | IllegalStateException e) {
-      log.warn("Transactional messages cannot be sent yet: {}", e.getMessage());
+      missingTable =
+          database.tenants().isEmpty()
+              ? Optional.empty()
+              : switch (selected().mode()) {
+                case OUTBOX -> unlessFound(OutboxPath.TABLE, OutboxPath.NO_TABLE);
+                case HALF -> unlessFound(JournalTable.NAME, NO_JOURNAL);
+                // IntakeMonitor checks the table of enqueue.
+                case ENQUEUE, AFTER_COMMIT, AUTO -> Optional.empty();
+              };
+    } catch (IllegalStateException e) {
+      missingTable = Optional.ofNullable(e.getMessage());
+    } catch (SQLException e) {
+      log.debug("The tables cannot be checked; the background work reports the failure", e);
+    }
+  }
+
+  private Optional<String> unlessFound(String table, String problem) throws SQLException {
+    return database.access().hasTable(table) ? Optional.empty() : Optional.of(problem);
+  }
+
+  public long flush(Duration timeout) {
+    try {
+      return outbox.flush(timeout);
+    } catch (SQLException e) {
+      throw new IllegalStateException("the unsent rows cannot be counted: " + e.getMessage(), e);
     }
   }
 
@@ -185,6 +226,10 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
   @Override
   public void close() {
     background.shutdown();
+    if (started.get()) {
+      // A short job may end before the background work has started the relays.
+      logFailure(outbox::startRelays);
+    }
     outbox.close();
   }
 }

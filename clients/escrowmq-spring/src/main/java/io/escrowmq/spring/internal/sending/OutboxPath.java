@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxReceipt;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
@@ -13,6 +14,7 @@ import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -40,6 +43,9 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OutboxPath.class);
 
   static final String TABLE = "escrow_outbox";
+  static final String NO_TABLE =
+      "messages cannot join transactions: the table escrow_outbox is missing. Create it"
+          + " (docs/spring-tables.md), or set escrowmq.client.create-tables=always";
 
   /**
    * Limits a send's wait for a new tenant, because senders may hold all connections of the pool.
@@ -50,9 +56,10 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final BusinessDatabase database;
   private final OutboxTable table;
   private final boolean selected;
+  private final boolean active;
   private final Lock locating = new ReentrantLock();
   private final Map<String, Place> placeByTenant = new HashMap<>();
-  private final Set<String> failingTenants = new HashSet<>();
+  private final Set<String> failingTenants = ConcurrentHashMap.newKeySet();
   private final Map<Place, ServedTable> tables = new ConcurrentHashMap<>();
   private volatile Map<String, List<ServedTable>> byLocation = Map.of();
   private volatile boolean closed;
@@ -65,6 +72,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     this.client = client;
     this.database = database;
     this.table = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
+    this.active = settings.relay();
     this.selected = settings.transactions() == TransactionMode.OUTBOX;
   }
 
@@ -102,10 +110,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
                       + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"));
     } catch (SQLException | IllegalArgumentException e) {
       if (e instanceof SQLException cause && SqlErrors.isMissingTable(cause)) {
-        throw new IllegalStateException(
-            "messages cannot join transactions: the table escrow_outbox is missing. Create it"
-                + " (docs/spring-tables.md), or set escrowmq.client.create-tables=always",
-            e);
+        throw new IllegalStateException(NO_TABLE, e);
       }
       throw new SendFailedException(
           message + " was not written to escrow_outbox: " + e.getMessage(), e);
@@ -145,7 +150,25 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   /** Follows the list of tenants, and starts the relays that are missing. */
   void refresh() {
     locateTables();
+    startRelays();
+  }
+
+  void startRelays() {
     tables.values().forEach(ServedTable::start);
+  }
+
+  long flush(Duration timeout) throws SQLException {
+    long startNanos = System.nanoTime();
+    if (!BoundedWait.onNewThread("tenants", this::refresh, LOCATE_WAIT_MS)
+        || !failingTenants.isEmpty()
+        || closed) {
+      throw new SQLException("the outbox is closed, or a table cannot be read: see the log");
+    }
+    long unsent = 0;
+    for (OutboxRelay relay : relays()) {
+      unsent += relay.flush(timeout.minusNanos(System.nanoTime() - startNanos));
+    }
+    return unsent;
   }
 
   void locateTables() {
@@ -222,7 +245,11 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    tables.values().forEach(ServedTable::stop);
+    tables.values().stream()
+        .map(served ->
+            CompletableFuture.runAsync(served::stop, it -> DaemonThreads.start("stop", it)))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   /** A table and its relay, which starts on first use. */
@@ -239,7 +266,10 @@ final class OutboxPath implements CommitPath, AutoCloseable {
 
     private synchronized Optional<OutboxRelay> start() {
       if (relay == null && !stopped && !closed) {
-        relay = OutboxRelay.start(relayName(tenant), source, table, client.get());
+        relay =
+            active
+                ? OutboxRelay.start(relayName(tenant), source, table, client.get())
+                : OutboxRelay.startPassive(relayName(tenant), source, table, client.get());
       }
       return Optional.ofNullable(relay);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.saga.Saga;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.DeclaredTopics;
 import io.escrowmq.spring.EscrowListener;
@@ -13,6 +14,7 @@ import io.escrowmq.spring.EscrowTopic;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.Outboxes;
+import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
@@ -25,13 +27,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.converter.ByteArrayMessageConverter;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Topics that are declared as beans, on a server with users. */
 class DeclaredTopicsIT {
@@ -162,6 +168,42 @@ class DeclaredTopicsIT {
               .doesNotContain("topic existing");
           assertThatThrownBy(() -> context.getBean(EscrowTemplate.class).send("missing", "x"))
               .hasMessageContaining("creating the declared topic missing");
+        });
+  }
+
+  private static void allowPayer(String topics) throws Exception {
+    rest(
+        "PUT",
+        "/users/payer/rights",
+        "{'entries':[{'resource':'Topic:" + topics + "','actions':['Pub'],'decision':'ALLOW'}]}");
+  }
+
+  @Test
+  void rejectedRowsAreSentOnceThePermissionIsGranted() throws Exception {
+    rest("PUT", "/users/payer", "{'secret':'" + SECRET + "'}");
+    allowPayer("other");
+    rest("POST", "/topics", "{'name':'payouts','queues':1}");
+    DataSource source = new DriverManagerDataSource("jdbc:h2:mem:payer;DB_CLOSE_DELAY=-1");
+    DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+    application("payer")
+        .withPropertyValues("escrowmq.client.transactions=outbox")
+        .withBean(DataSource.class, () -> source)
+        .withBean(DataSourceTransactionManager.class, () -> manager)
+        .run(context -> {
+          new TransactionTemplate(manager)
+              .executeWithoutResult(status -> {
+                List.of("1", "2")
+                    .forEach(
+                        context.getBean(EscrowTemplate.class).to("payouts").orderingKey("k")::send);
+                context
+                    .getBean(Sagas.class)
+                    .start(Saga.of("paid", String.class).step("pay", it -> it), "k", "x");
+              });
+          Outbox outbox = context.getBean(Outbox.class);
+          assertThat(outbox.flush(Duration.ofMinutes(1))).isEqualTo(3);
+
+          allowPayer("*");
+          assertThat(outbox.flush(Duration.ofMinutes(1))).isZero();
         });
   }
 

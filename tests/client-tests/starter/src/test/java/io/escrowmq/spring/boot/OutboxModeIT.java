@@ -1,17 +1,20 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
+import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
+import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,8 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -84,6 +90,51 @@ class OutboxModeIT {
                     .containsExactlyInAnyOrder("step kept", "end 2");
                 assertThat(relay.status().sentMessages()).isEqualTo(3);
               });
+
+          new JdbcTemplate(source).execute("drop table escrow_inbox");
+          context.getBean(EscrowTemplate.class).send("relayed-log", "without an inbox");
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .untilAsserted(() ->
+                  assertThat(ApplicationHealth.of(context).toString())
+                      .contains("DEGRADED", "escrow_inbox is missing"));
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "outbox, DEGRADED, escrow_outbox",
+    "half, DEGRADED, escrow_tx",
+    "auto, UP, escrow_tx"
+  })
+  void healthIsDownWhileSendsLackTheirTable(
+      String mode, String beforeSends, String table, TestServer.Running server) {
+    DataSource source =
+        new DriverManagerDataSource("jdbc:h2:mem:bare-" + mode + ";DB_CLOSE_DELAY=-1");
+    DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .withPropertyValues(
+            "escrowmq.client.servers=" + server.address(),
+            "escrowmq.client.transactions=" + mode,
+            "escrowmq.client.create-tables=never")
+        .withBean(DataSource.class, () -> source)
+        .withBean(DataSourceTransactionManager.class, () -> manager)
+        .run(context -> {
+          await().until(() -> ApplicationHealth.of(context).status(), beforeSends::equals);
+          assertThatThrownBy(() ->
+                  new TransactionTemplate(manager)
+                      .executeWithoutResult(
+                          status -> context.getBean(EscrowTemplate.class).send("bare", "x")))
+              .hasMessageContaining(table);
+          await().until(() -> ApplicationHealth.of(context).status(), "DOWN"::equals);
+          assertThat(ApplicationHealth.of(context).details().get("tables"))
+              .asString()
+              .contains(table);
+
+          new BusinessDatabase(source).createTables();
+          new BusinessDatabase(source).create(ApplicationTable.OUTBOX);
+          await().until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
         });
   }
 }
