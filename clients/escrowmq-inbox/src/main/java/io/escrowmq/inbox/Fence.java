@@ -2,12 +2,15 @@ package io.escrowmq.inbox;
 
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
@@ -145,49 +148,45 @@ public final class Fence {
       return new Row(State.NEW, "null");
     }
     String locking =
-        InboxDialect.of(connection) == InboxDialect.SQL_SERVER
+        Dialect.of(connection) == Dialect.SQL_SERVER
             ? " with (updlock, rowlock) where step_id = ?"
             : " where step_id = ? for update";
-    try (PreparedStatement select =
-        connection.prepareStatement("select state, answer from " + table + locking)) {
-      select.setString(1, stepId);
-      try (ResultSet row = select.executeQuery()) {
-        if (!row.next()) {
-          throw new SQLException(
-              "the row of the step " + stepId + " is not visible to this transaction yet", "40001");
-        }
-        String stored = row.getString(2);
-        return new Row(
-            State.valueOf(row.getString(1)), stored.stripLeading(), Confirmation.of(stored));
-      }
+    List<Row> rows =
+        Sql.on(connection)
+            .query("select state, answer from " + table + locking, Fence::rowOf, stepId);
+    if (rows.isEmpty()) {
+      throw new SQLException(
+          "the row of the step " + stepId + " is not visible to this transaction yet", "40001");
     }
+    return rows.get(0);
+  }
+
+  private static Row rowOf(ResultSet row) throws SQLException {
+    String stored = row.getString(2);
+    return new Row(State.valueOf(row.getString(1)), stored.stripLeading(), Confirmation.of(stored));
   }
 
   /** Inserts the step's row unless it exists. Returns true only if the row is known to be new. */
   private boolean insert(Connection connection, String stepId) throws SQLException {
-    InboxDialect inboxDialect = InboxDialect.of(connection);
+    Dialect dialect = Dialect.of(connection);
     // On MariaDB, use a no-op update. "insert ignore" would take a shared lock on an existing row,
     // and two transactions that hold it would deadlock in "select for update".
     String unlessThere =
-        switch (inboxDialect) {
+        switch (dialect) {
           case POSTGRESQL -> " on conflict do nothing";
-          case MARIADB -> " on duplicate key update step_id = step_id";
+          case MYSQL -> " on duplicate key update step_id = step_id";
           case H2, ORACLE, SQL_SERVER, OTHER -> "";
         };
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "insert into "
-                + table
-                + " (step_id, state, answer, processed_at_ms) values (?, 'NEW', 'null', ?)"
-                + unlessThere)) {
-      insert.setString(1, stepId);
-      insert.setLong(2, clock.millis());
-      // Always return false on MariaDB, where the update count does not show whether the row
-      // existed: with the default driver settings, the count is 1 in both cases.
-      return unlessThere.isEmpty()
-          ? inboxDialect.tryInsert(connection, insert)
-          : insert.executeUpdate() == 1 && inboxDialect == InboxDialect.POSTGRESQL;
-    }
+    String sql =
+        "insert into "
+            + table
+            + " (step_id, state, answer, processed_at_ms) values (?, 'NEW', 'null', ?)";
+    // Always return false on MariaDB, where the update count does not show whether the row
+    // existed: with the default driver settings, the count is 1 in both cases.
+    return unlessThere.isEmpty()
+        ? dialect.tryInsert(connection, sql, stepId, clock.millis())
+        : Sql.on(connection).update(sql + unlessThere, stepId, clock.millis()) == 1
+            && dialect == Dialect.POSTGRESQL;
   }
 
   /** Updates a row that the transaction has locked. */
@@ -213,13 +212,8 @@ public final class Fence {
     // future, so that clean() keeps the row if the step's function wrongly commits it.
     long mark = isNew ? NO_MARK : Long.MAX_VALUE - Integer.toUnsignedLong(nonce);
     if (!isNew) {
-      try (PreparedStatement update =
-          connection.prepareStatement(
-              "update " + table + " set processed_at_ms = ? where step_id = ?")) {
-        update.setLong(1, mark);
-        update.setString(2, stepId);
-        update.executeUpdate();
-      }
+      Sql.on(connection)
+          .update("update " + table + " set processed_at_ms = ? where step_id = ?", mark, stepId);
     }
     Row next = function.call();
     write(
@@ -231,26 +225,22 @@ public final class Fence {
       throws SQLException {
     // A new row keeps its timestamp, so that no index changes. The timestamp is assigned first,
     // because MariaDB assigns from left to right and the "case" must see the old state.
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "update "
-                + table
-                + " set processed_at_ms = case state when 'NEW' then processed_at_ms else ? end,"
-                + " state = ?, answer = ? where step_id = ?"
-                + condition)) {
-      update.setLong(1, clock.millis());
-      update.setString(2, row.state().name());
-      update.setString(3, storedAnswer(row));
-      update.setString(4, stepId);
-      if (mark != NO_MARK) {
-        update.setLong(5, mark);
-      }
-      if (update.executeUpdate() != 1) {
-        throw new SQLException(
-            "the transaction of the step "
-                + stepId
-                + " was rolled back: a step must neither commit nor roll back, nor continue after a deadlock");
-      }
+    String sql =
+        "update "
+            + table
+            + " set processed_at_ms = case state when 'NEW' then processed_at_ms else ? end,"
+            + " state = ?, answer = ? where step_id = ?"
+            + condition;
+    List<Object> values =
+        new ArrayList<>(List.of(clock.millis(), row.state().name(), storedAnswer(row), stepId));
+    if (mark != NO_MARK) {
+      values.add(mark);
+    }
+    if (Sql.on(connection).update(sql, values.toArray()) != 1) {
+      throw new SQLException(
+          "the transaction of the step "
+              + stepId
+              + " was rolled back: a step must neither commit nor roll back, nor continue after a deadlock");
     }
   }
 
@@ -270,16 +260,11 @@ public final class Fence {
     if (row.state() != State.NEW) {
       return row.answer();
     }
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "update "
-                + table
-                + " set state = 'CLOSED', answer = ?, processed_at_ms = ? where step_id = ?")) {
-      update.setString(1, newId);
-      update.setLong(2, Long.MAX_VALUE);
-      update.setString(3, IDENTITY_KEY);
-      update.executeUpdate();
-    }
+    String sql =
+        "update "
+            + table
+            + " set state = 'CLOSED', answer = ?, processed_at_ms = ? where step_id = ?";
+    Sql.on(connection).update(sql, newId, Long.MAX_VALUE, IDENTITY_KEY);
     return newId;
   }
 
@@ -300,6 +285,6 @@ public final class Fence {
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
-    return InboxDialect.ddl(product, ApplicationTable.STEP);
+    return Dialect.ddl(product, ApplicationTable.STEP);
   }
 }

@@ -3,9 +3,10 @@ package io.escrowmq.inbox;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
@@ -327,7 +328,7 @@ public final class Inbox {
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
-    return InboxDialect.ddl(product, ApplicationTable.INBOX);
+    return Dialect.ddl(product, ApplicationTable.INBOX);
   }
 
   /**
@@ -335,12 +336,9 @@ public final class Inbox {
    * despite the failure, the redelivered message would be skipped as a duplicate.
    */
   private void deleteRow(Connection connection, InboxEntry entry) {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from " + table + " where consumer_group = ? and message_key = ?")) {
-      statement.setString(1, entry.group());
-      statement.setString(2, entry.messageKey());
-      statement.executeUpdate();
+    try {
+      String sql = "delete from " + table + " where consumer_group = ? and message_key = ?";
+      Sql.on(connection).update(sql, entry.group(), entry.messageKey());
     } catch (SQLException e) {
       // The transaction is broken and can no longer be committed, so there is nothing to delete.
       rollBack(connection);

@@ -1,9 +1,9 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.PostgresTransactionMark;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,13 +44,10 @@ public final class InboxRow {
       return;
     }
     boolean present;
-    try (PreparedStatement statement = connection.prepareStatement(query(connection))) {
-      statement.setString(1, entry.group());
-      statement.setString(2, entry.messageKey());
-      statement.setLong(3, processedAtMs);
-      try (ResultSet count = statement.executeQuery()) {
-        present = count.next() && count.getLong(1) == 1;
-      }
+    try {
+      Object[] values = {entry.group(), entry.messageKey(), processedAtMs};
+      present =
+          Sql.on(connection).query(query(connection), row -> row.getLong(1), values).contains(1L);
     } catch (SQLException e) {
       if (!"25P02".equals(e.getSQLState())) { // PostgreSQL: in_failed_sql_transaction
         throw e;
@@ -74,7 +71,7 @@ public final class InboxRow {
     // In a serializable PostgreSQL transaction, the query does not read the table, because that
     // read would make the transactions of different messages conflict. The query still detects an
     // aborted transaction, in which every statement fails.
-    return InboxDialect.of(connection) == InboxDialect.POSTGRESQL
+    return Dialect.of(connection) == Dialect.POSTGRESQL
         ? "select case when current_setting('transaction_isolation') = 'serializable' then 1 else ("
             + count
             + ") end"

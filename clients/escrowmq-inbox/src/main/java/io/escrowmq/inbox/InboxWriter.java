@@ -1,6 +1,8 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.PostgresTransactionMark;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,7 +11,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Inserts the inbox rows of one message or batch. Used once, by one thread. */
@@ -23,7 +27,7 @@ final class InboxWriter {
           + " cast(? as varchar2(64)) from dual";
 
   private final Connection connection;
-  private final InboxDialect dialect;
+  private final Dialect dialect;
   private final String table;
   private final long nowMs;
   private final Set<String> newKeys = new HashSet<>();
@@ -31,7 +35,7 @@ final class InboxWriter {
 
   InboxWriter(Connection connection, String table, long nowMs) throws SQLException {
     this.connection = connection;
-    this.dialect = InboxDialect.of(connection);
+    this.dialect = Dialect.of(connection);
     this.table = table;
     this.nowMs = nowMs;
   }
@@ -46,10 +50,16 @@ final class InboxWriter {
   InboxBatch write(List<InboxEntry> entries) throws SQLException {
     List<InboxEntry> sorted =
         entries.stream().sorted(Comparator.comparing(InboxEntry::messageKey)).toList();
-    int maxRows = dialect.maxInsertRows();
+    int maxRows =
+        switch (dialect) {
+          case POSTGRESQL, MYSQL, H2 -> Inbox.MAX_BATCH_SIZE;
+          case SQL_SERVER -> 512; // a statement has at most 2,100 parameters
+          case ORACLE -> 64; // each row is a branch of a union
+          case OTHER -> 1;
+        };
     try {
-      for (int from = 0; from < sorted.size(); from += maxRows) {
-        insert(sorted.subList(from, Math.min(sorted.size(), from + maxRows)));
+      for (List<InboxEntry> part : Sql.parts(sorted, maxRows)) {
+        insert(part);
       }
     } catch (SQLException e) {
       if (hasHash(entries) && NO_COLUMN.contains(String.valueOf(e.getSQLState()))) {
@@ -74,7 +84,7 @@ final class InboxWriter {
   }
 
   private void insert(List<InboxEntry> entries) throws SQLException {
-    if (dialect == InboxDialect.POSTGRESQL) {
+    if (dialect == Dialect.POSTGRESQL) {
       insertReturning(entries);
     } else if (insertAllOrNone(entries)) {
       entries.forEach(entry -> newKeys.add(entry.messageKey()));
@@ -89,42 +99,35 @@ final class InboxWriter {
   private void insertReturning(List<InboxEntry> entries) throws SQLException {
     String sql = "insert" + into(entries) + " on conflict do nothing returning message_key";
     mark = PostgresTransactionMark.create(connection).orElse(null);
-    try (PreparedStatement statement =
-        connection.prepareStatement(mark == null ? sql : mark.appendTo(sql))) {
-      bind(statement, entries);
-      statement.execute();
-      Set<String> returned = new HashSet<>();
-      try (ResultSet rows = statement.getResultSet()) {
-        while (rows.next()) {
-          returned.add(rows.getString(1));
-        }
-      }
-      // A key can return changed, for example with "?" for an unpaired surrogate. Such a message
-      // must not be taken for a duplicate.
-      boolean allNew = returned.size() == entries.size();
-      entries.stream()
-          .map(InboxEntry::messageKey)
-          .filter(key -> allNew || returned.contains(key))
-          .forEach(newKeys::add);
-      if (newKeys.size() != returned.size()) {
-        throw new SQLException(
-            "the table "
-                + table
-                + " has changed one of the keys "
-                + returned
-                + "; process these messages one by one");
-      }
+    Sql.Mapper<PreparedStatement, Set<String>> execution =
+        statement -> {
+          statement.execute();
+          return new HashSet<>(Sql.rows(statement.getResultSet(), row -> row.getString(1)));
+        };
+    Set<String> returned =
+        Sql.on(connection).run(mark == null ? sql : mark.appendTo(sql), execution, values(entries));
+    // A key can return changed, for example with "?" for an unpaired surrogate. Such a message
+    // must not be taken for a duplicate.
+    boolean allNew = returned.size() == entries.size();
+    entries.stream()
+        .map(InboxEntry::messageKey)
+        .filter(key -> allNew || returned.contains(key))
+        .forEach(newKeys::add);
+    if (newKeys.size() != returned.size()) {
+      throw new SQLException(
+          "the table "
+              + table
+              + " has changed one of the keys "
+              + returned
+              + "; process these messages one by one");
     }
   }
 
   private boolean insertAllOrNone(List<InboxEntry> entries) throws SQLException {
     // MariaDB's driver logs every error, so a single duplicate is skipped without one.
-    boolean ignore = dialect == InboxDialect.MARIADB && entries.size() == 1;
-    try (PreparedStatement statement =
-        connection.prepareStatement((ignore ? "insert ignore" : "insert") + into(entries))) {
-      bind(statement, entries);
-      return ignore ? statement.executeUpdate() == 1 : dialect.tryInsert(connection, statement);
-    }
+    return dialect == Dialect.MYSQL && entries.size() == 1
+        ? Sql.on(connection).update("insert ignore" + into(entries), values(entries)) == 1
+        : dialect.tryInsert(connection, "insert" + into(entries), values(entries));
   }
 
   private String into(List<InboxEntry> entries) {
@@ -133,9 +136,9 @@ final class InboxWriter {
     String row = hasHash(entries) ? "?, ?, ?, ?" : "?, ?, ?";
     // Before version 23, Oracle accepts only one row after "values".
     String rows =
-        dialect == InboxDialect.ORACLE && entries.size() > 1
+        dialect == Dialect.ORACLE && entries.size() > 1
             ? String.join(" union all ", Collections.nCopies(entries.size(), ORACLE_ROW))
-            : "values " + String.join(", ", Collections.nCopies(entries.size(), "(" + row + ")"));
+            : "values " + Sql.repeat("(" + row + ")", entries);
     return " into " + table + " (" + columns + ") " + rows;
   }
 
@@ -143,16 +146,11 @@ final class InboxWriter {
     return entries.get(0).contentHash() != null;
   }
 
-  private void bind(PreparedStatement statement, List<InboxEntry> entries) throws SQLException {
-    int parameter = 0;
-    for (InboxEntry entry : entries) {
-      statement.setString(++parameter, entry.group());
-      statement.setString(++parameter, entry.messageKey());
-      statement.setLong(++parameter, nowMs);
-      if (entry.contentHash() != null) {
-        statement.setString(++parameter, entry.contentHash());
-      }
-    }
+  private Object[] values(List<InboxEntry> entries) {
+    return entries.stream()
+        .flatMap(it -> Stream.of(it.group(), it.messageKey(), nowMs, it.contentHash()))
+        .filter(Objects::nonNull)
+        .toArray();
   }
 
   /**
@@ -170,33 +168,34 @@ final class InboxWriter {
             + " from "
             + table
             + " where consumer_group = ? and message_key = ?"
-            + (dialect == InboxDialect.MARIADB ? " lock in share mode" : "");
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, entry.group());
-      statement.setString(2, entry.messageKey());
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          throw new SQLException(
-              "the row of the message "
-                  + entry.messageKey()
-                  + " is not visible to this transaction yet",
-              "40001");
-        }
-        requireSameKey(entry, row);
-        String known = hash == null ? null : row.getString(3);
-        if (known != null && !known.equals(hash)) {
-          throw new ReusedKeyException(entry.group(), entry.messageKey());
-        }
-      }
+            + (dialect == Dialect.MYSQL ? " lock in share mode" : "");
+    Sql.Mapper<ResultSet, InboxEntry> reader =
+        row ->
+            new InboxEntry(
+                dialect.readKey(row, 1),
+                dialect.readKey(row, 2),
+                hash == null ? null : row.getString(3));
+    List<InboxEntry> rows =
+        Sql.on(connection).query(sql, reader, entry.group(), entry.messageKey());
+    if (rows.isEmpty()) {
+      throw new SQLException(
+          "the row of the message "
+              + entry.messageKey()
+              + " is not visible to this transaction yet",
+          "40001");
+    }
+    requireSameKey(entry, rows.get(0));
+    String known = rows.get(0).contentHash();
+    if (known != null && !known.equals(hash)) {
+      throw new ReusedKeyException(entry.group(), entry.messageKey());
     }
   }
 
-  private void requireSameKey(InboxEntry entry, ResultSet row) throws SQLException {
+  private void requireSameKey(InboxEntry entry, InboxEntry row) throws SQLException {
     if (dialect.mayEquateKeys()
-        && !(entry.group().equals(dialect.readKey(row, 1))
-            && entry.messageKey().equals(dialect.readKey(row, 2)))) {
+        && !(entry.group().equals(row.group()) && entry.messageKey().equals(row.messageKey()))) {
       String remedy =
-          dialect == InboxDialect.MARIADB
+          dialect == Dialect.MYSQL
               ? "fix the column types with: alter table "
                   + table
                   + " modify consumer_group varbinary(1020) not null, modify message_key"

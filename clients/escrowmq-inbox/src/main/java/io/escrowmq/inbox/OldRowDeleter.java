@@ -1,16 +1,14 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -65,73 +63,41 @@ final class OldRowDeleter {
    */
   private int deleteOfGroup(Connection connection, String group, long afterMs, long untilMs)
       throws SQLException {
-    InboxDialect dialect = InboxDialect.of(connection);
+    Dialect dialect = Dialect.of(connection);
     // The case keeps optimizers away from the primary key, which has all rows of the group.
     String sql =
         "select message_key from "
             + table
             + IN_RANGE
             + " and case when consumer_group = ? then 1 else 0 end = 1";
-    List<String> keys = new ArrayList<>();
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setLong(1, afterMs);
-      select.setLong(2, untilMs);
-      select.setString(3, group);
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          keys.add(dialect.readKey(rows, 1));
-        }
-      }
-    }
+    List<String> keys =
+        Sql.on(connection).query(sql, row -> dialect.readKey(row, 1), afterMs, untilMs, group);
     int deleted = 0;
-    for (int from = 0; from < keys.size(); from += BATCH_SIZE) {
-      deleted +=
-          deleteKeys(
-              connection,
-              group,
-              keys.subList(from, Math.min(keys.size(), from + BATCH_SIZE)),
-              afterMs,
-              untilMs);
+    for (List<String> part : Sql.parts(keys, BATCH_SIZE)) {
+      String delete =
+          "delete from %s%s and consumer_group = ? and message_key in (%s)"
+              .formatted(table, IN_RANGE, Sql.repeat("?", part));
+      Object[] values = Stream.concat(Stream.of(afterMs, untilMs, group), part.stream()).toArray();
+      deleted += Sql.on(connection).update(delete, values);
     }
     return deleted;
   }
 
-  private int deleteKeys(
-      Connection connection, String group, List<String> keys, long afterMs, long untilMs)
-      throws SQLException {
-    String sql =
-        "delete from %s%s and consumer_group = ? and message_key in (%s)"
-            .formatted(table, IN_RANGE, String.join(", ", Collections.nCopies(keys.size(), "?")));
-    try (PreparedStatement delete = connection.prepareStatement(sql)) {
-      delete.setLong(1, afterMs);
-      delete.setLong(2, untilMs);
-      delete.setString(3, group);
-      for (int i = 0; i < keys.size(); i++) {
-        delete.setString(4 + i, keys.get(i));
-      }
-      return delete.executeUpdate();
-    }
-  }
-
   private int deleteRange(Connection connection, long afterMs, long untilMs) throws SQLException {
     // Without the order and the limit, MySQL may scan and lock the whole table.
-    boolean limited = InboxDialect.of(connection) == InboxDialect.MARIADB;
+    boolean limited = Dialect.of(connection) == Dialect.MYSQL;
     String sql =
         "delete from "
             + table
             + IN_RANGE
             + (limited ? " order by processed_at_ms limit " + BATCH_SIZE : "");
-    try (PreparedStatement delete = connection.prepareStatement(sql)) {
-      delete.setLong(1, afterMs);
-      delete.setLong(2, untilMs);
-      int deleted = 0;
-      int last;
-      do {
-        last = delete.executeUpdate();
-        deleted += last;
-      } while (limited && last == BATCH_SIZE);
-      return deleted;
-    }
+    int deleted = 0;
+    int last;
+    do {
+      last = Sql.on(connection).update(sql, afterMs, untilMs);
+      deleted += last;
+    } while (limited && last == BATCH_SIZE);
+    return deleted;
   }
 
   private int run(
@@ -163,25 +129,16 @@ final class OldRowDeleter {
         "select count(*), max(processed_at_ms) from (select processed_at_ms from "
             + table
             + " where processed_at_ms > ? order by processed_at_ms"
-            + InboxDialect.of(connection).limit(BATCH_SIZE)
+            + Dialect.of(connection).limit(BATCH_SIZE)
             + ") next_rows";
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setLong(1, afterMs);
-      try (ResultSet row = select.executeQuery()) {
-        row.next();
-        return row.getInt(1) < BATCH_SIZE ? Long.MAX_VALUE : row.getLong(2);
-      }
-    }
+    return Sql.on(connection)
+        .query(sql, row -> row.getInt(1) < BATCH_SIZE ? Long.MAX_VALUE : row.getLong(2), afterMs)
+        .get(0);
   }
 
   /** Returns the database's time. The query names the table, because Oracle requires one. */
   private long databaseMs(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select current_timestamp, count(*) from " + table + " where 1 = 0")) {
-      row.next();
-      return row.getTimestamp(1).getTime();
-    }
+    String sql = "select current_timestamp, count(*) from " + table + " where 1 = 0";
+    return Sql.on(connection).query(sql, row -> row.getTimestamp(1).getTime()).get(0);
   }
 }

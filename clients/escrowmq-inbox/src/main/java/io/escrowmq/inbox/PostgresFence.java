@@ -1,12 +1,11 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -91,10 +90,7 @@ public final class PostgresFence {
   }
 
   private static boolean isTrue(Connection connection, String query) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet result = statement.executeQuery(query)) {
-      return result.next() && result.getBoolean(1);
-    }
+    return Sql.on(connection).query(query, row -> row.getBoolean(1)).contains(true);
   }
 
   /**
@@ -105,23 +101,14 @@ public final class PostgresFence {
    *     unsuitable, in which case use {@link #awaitClaim} and {@link Fence#lock}
    */
   public OptionalLong claim(Connection connection, String stepId) throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(claimSql)) {
-      select.setLong(1, lockKey(stepId));
-      select.setString(2, stepId);
-      try (ResultSet result = select.executeQuery()) {
-        long transactionId = result.next() ? result.getLong(1) : 0; // null reads as 0
-        return transactionId == 0 ? OptionalLong.empty() : OptionalLong.of(transactionId);
-      }
-    }
+    return Sql.on(connection).text(claimSql, lockKey(stepId), stepId).stream()
+        .mapToLong(Long::parseLong)
+        .findFirst();
   }
 
   /** Waits for any transaction that has claimed the step, and keeps others from claiming it. */
   public void awaitClaim(Connection connection, String stepId) throws SQLException {
-    try (PreparedStatement select =
-        connection.prepareStatement("select pg_advisory_xact_lock(?)")) {
-      select.setLong(1, lockKey(stepId));
-      select.execute();
-    }
+    Sql.on(connection).text("select pg_advisory_xact_lock(?)", lockKey(stepId));
   }
 
   /**
@@ -132,13 +119,11 @@ public final class PostgresFence {
    */
   public void insertAndCommit(
       Connection connection, String stepId, long transactionId, Fence.Row row) throws SQLException {
-    try (PreparedStatement insert = connection.prepareStatement(insertAndCommitSql)) {
-      insert.setString(1, stepId);
-      insert.setLong(2, transactionId);
-      insert.setString(3, row.state().name());
-      insert.setString(4, Fence.storedAnswer(row));
-      insert.setLong(5, clock.millis());
-      insert.execute();
+    Object[] values = {
+      stepId, transactionId, row.state().name(), Fence.storedAnswer(row), clock.millis()
+    };
+    try {
+      Sql.on(connection).run(insertAndCommitSql, PreparedStatement::execute, values);
     } catch (SQLException e) {
       if (NOT_NULL_VIOLATION.equals(e.getSQLState())) {
         throw new SQLException(

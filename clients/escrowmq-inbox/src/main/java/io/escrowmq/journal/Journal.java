@@ -4,18 +4,16 @@ import static io.escrowmq.tables.PooledConnections.withAutoCommit;
 import static io.escrowmq.tables.PooledConnections.withReadCommitted;
 
 import io.escrowmq.inbox.Work;
-import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.JournalTable;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
-import java.sql.Savepoint;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a final answer to whether a local transaction committed, even while it is still running or
@@ -37,23 +35,15 @@ public final class Journal {
    */
   @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
 
-  private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
-  private static final int STATEMENT_SECONDS = 3;
-  private static final String VALUES = "values (?, ?)";
-  private static final String COMMITTED = "C";
-  private static final String ROLLED_BACK = "R";
-  private static final String NAMED = "J";
-  private static final String NAMES = "journal:";
+  private final TableSchema schema;
 
-  private final String table;
-
-  private Journal(String table) {
-    this.table = table;
+  private Journal(TableSchema schema) {
+    this.schema = schema;
   }
 
   /** Returns a journal that uses the table {@code escrow_tx} in the connection's default schema. */
   public static Journal create() {
-    return new Journal("escrow_tx");
+    return new Journal(TableSchema.DEFAULT);
   }
 
   /**
@@ -62,11 +52,7 @@ public final class Journal {
    * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Journal inSchema(String schema) {
-    if (!NAME.matcher(schema).matches()) {
-      throw new IllegalArgumentException(
-          "the schema name '" + schema + "' may contain only letters, digits and _");
-    }
-    return new Journal(schema + ".escrow_tx");
+    return new Journal(TableSchema.of(Objects.requireNonNull(schema)));
   }
 
   /** Returns the script that creates the table, for all supported databases. */
@@ -93,26 +79,8 @@ public final class Journal {
    */
   public void committing(Connection connection, String key) throws SQLException {
     check(connection, key);
-    if (isPostgres(connection)) {
-      // On PostgreSQL, use "on conflict" instead of a savepoint. A savepoint needs a round trip and
-      // costs as much as writing the row.
-      if (insert(connection, key, COMMITTED, VALUES + " on conflict do nothing") == 0) {
-        throw new LateCommitException(key);
-      }
-      return;
-    }
-    Savepoint before = connection.setSavepoint();
-    try {
-      insert(connection, key, COMMITTED, VALUES);
-    } catch (SQLException e) {
-      if (!SqlErrors.isConstraintViolation(e)) {
-        throw e;
-      }
-      // Roll back only to the savepoint, so that the caller can still read in the transaction.
-      connection.rollback(before);
-      LateCommitException late = new LateCommitException(key);
-      late.initCause(e);
-      throw late;
+    if (!tableOf(connection).tryInsert(key)) {
+      throw new LateCommitException(key);
     }
   }
 
@@ -131,7 +99,7 @@ public final class Journal {
   public <X extends Exception> void committing(Connection connection, String key, Work<X> work)
       throws X, SQLException {
     check(connection, key);
-    if (isPostgres(connection)) {
+    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       // On PostgreSQL, writing the row after the work detects a caught error, because every
       // statement fails in an aborted transaction.
       work.on(connection);
@@ -140,7 +108,7 @@ public final class Journal {
     }
     committing(connection, key);
     work.on(connection);
-    if (!COMMITTED.equals(stateOf(connection, key))) {
+    if (!tableOf(connection).read(key).orElse(false)) {
       throw new SQLException(
           "the transaction "
               + key
@@ -161,10 +129,6 @@ public final class Journal {
     }
   }
 
-  private static boolean isPostgres(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseProductName().startsWith("PostgreSQL");
-  }
-
   /**
    * Returns the name that distinguishes this journal from those of other databases. An application
    * can prefix its transaction keys with the name, to recognize check-backs for transactions of
@@ -175,23 +139,7 @@ public final class Journal {
    * @throws SQLException if the database fails
    */
   public String name(DataSource database) throws SQLException {
-    return withAutoCommit(
-        database,
-        connection -> {
-          String known =
-              text(
-                  connection,
-                  "select min(tx_id) from "
-                      + table
-                      + " where tx_id > 'journal' and tx_id < 'journam' and tx_id like ?",
-                  NAMES + "%");
-          if (known != null) {
-            return known.substring(NAMES.length());
-          }
-          String name = JournalRandomness.name();
-          insert(connection, NAMES + name, NAMED, VALUES);
-          return name;
-        });
+    return withAutoCommit(database, connection -> tableOf(connection).name());
   }
 
   /**
@@ -199,16 +147,12 @@ public final class Journal {
    * process created one concurrently at first use.
    */
   public boolean hasName(DataSource database, String name) throws SQLException {
-    return written(database, NAMES + name).isPresent();
+    return withAutoCommit(database, connection -> tableOf(connection).names().contains(name));
   }
 
   /** Whether the journal has no row of a transaction, committed or rolled back. */
   public boolean isEmpty(DataSource database) throws SQLException {
-    return withAutoCommit(
-        database,
-        connection ->
-            text(connection, "select min(tx_id) from " + table + " where state <> ?", NAMED)
-                == null);
+    return withAutoCommit(database, connection -> tableOf(connection).isEmpty());
   }
 
   /**
@@ -221,8 +165,7 @@ public final class Journal {
 
   /** Like {@link #written(DataSource, String)}, on a connection without an open transaction. */
   public Optional<Boolean> written(Connection connection, String key) throws SQLException {
-    return withReadCommitted(
-        connection, same -> Optional.ofNullable(stateOf(same, key)).map(COMMITTED::equals));
+    return withReadCommitted(connection, same -> tableOf(same).read(key));
   }
 
   /**
@@ -241,16 +184,7 @@ public final class Journal {
    * Like {@link #hasCommitted(DataSource, String)}, on a connection without an open transaction.
    */
   public Optional<Boolean> hasCommitted(Connection connection, String key) throws SQLException {
-    try {
-      // Under repeatable read, MariaDB deadlocks here, and the select does not see the row that the
-      // insert waited for.
-      return withReadCommitted(connection, same -> settle(same, key));
-    } catch (SQLException e) {
-      if (isBusy(e)) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return tableOf(connection).settle(key);
   }
 
   /**
@@ -258,80 +192,10 @@ public final class Journal {
    * acknowledged their decision several minutes ago.
    */
   public void forget(DataSource database, Collection<String> keys) throws SQLException {
-    withAutoCommit(
-        database,
-        connection -> {
-          try (PreparedStatement statement =
-              connection.prepareStatement("delete from " + table + " where tx_id = ?")) {
-            for (String key : keys) {
-              statement.setString(1, key);
-              statement.addBatch();
-            }
-            return statement.executeBatch();
-          }
-        });
+    withAutoCommit(database, connection -> tableOf(connection).deleteObsolete(List.copyOf(keys)));
   }
 
-  private @Nullable String stateOf(Connection connection, String key) throws SQLException {
-    return text(connection, "select state from " + table + " where tx_id = ?", key);
-  }
-
-  /** Returns the first column of the first row. */
-  private static @Nullable String text(Connection connection, String query, String parameter)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(query)) {
-      statement.setQueryTimeout(STATEMENT_SECONDS);
-      statement.setString(1, parameter);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? row.getString(1) : null;
-      }
-    }
-  }
-
-  private Optional<Boolean> settle(Connection connection, String key) throws SQLException {
-    // MySQL and MariaDB let a privileged user write to a former primary, which may lack the row
-    // 'C'. No user bypasses innodb_read_only, which a compatible product may not have.
-    String row =
-        connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB")
-            ? "select ?, ? from dual where concat(@@global.read_only) in ('0', 'OFF')"
-            : VALUES;
-    try {
-      if (insert(connection, key, ROLLED_BACK, row) == 0) {
-        throw SqlErrors.readOnly();
-      }
-      return Optional.of(false);
-    } catch (SQLException e) {
-      if (!SqlErrors.isConstraintViolation(e)) {
-        throw e;
-      }
-    }
-    return Optional.ofNullable(stateOf(connection, key)).map(COMMITTED::equals);
-  }
-
-  private int insert(Connection connection, String key, String state, String row)
-      throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("insert into " + table + " (tx_id, state) " + row)) {
-      if (!state.equals(COMMITTED)) {
-        // Set a timeout, except for the row 'C': the application's transaction, which writes that
-        // row, has its own timeout, and setting a timeout costs as much as writing the row.
-        statement.setQueryTimeout(STATEMENT_SECONDS);
-      }
-      statement.setString(1, key);
-      statement.setString(2, state);
-      return statement.executeUpdate();
-    }
-  }
-
-  /** Whether the failure is due to a transaction in flight, a deadlock or a statement timeout. */
-  private static boolean isBusy(SQLException e) {
-    String state = String.valueOf(e.getSQLState());
-    return e instanceof SQLTimeoutException
-        || state.startsWith("40") // serialization failure, deadlock
-        || state.equals("57014") // PostgreSQL, H2: canceled by the statement timeout
-        || state.equals("55P03") // PostgreSQL: lock not available
-        || state.equals("HYT00") // H2: lock timeout
-        || state.equals("70100") // MariaDB: interrupted by the statement timeout
-        || e.getErrorCode() == 1205; // MariaDB: lock wait timeout
+  private JournalTable tableOf(Connection connection) throws SQLException {
+    return new JournalTable(schema, connection);
   }
 }

@@ -40,6 +40,11 @@ public enum DatabaseVendor {
                     + " is not supported: use PostgreSQL, MySQL, MariaDB, H2, Oracle or SQL Server"));
   }
 
+  /** Like {@link #of}, but returns empty for another product. */
+  public static Optional<DatabaseVendor> detect(Connection connection) throws SQLException {
+    return find(connection.getMetaData().getDatabaseProductName());
+  }
+
   /**
    * Returns the vendor with the given name, or empty for another product.
    *

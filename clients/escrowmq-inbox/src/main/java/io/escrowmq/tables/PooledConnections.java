@@ -83,7 +83,7 @@ public final class PooledConnections {
   public static boolean correctAutoCommit(Connection connection) throws SQLException {
     if (!connection.getAutoCommit()
         || !connection.getMetaData().getDriverName().startsWith("MariaDB")
-        || !connection.getMetaData().getDatabaseProductName().equals("MySQL")
+        || DatabaseVendor.detect(connection).orElse(null) != DatabaseVendor.MYSQL
         || CORRECTED.contains(connection.unwrap(Connection.class))) {
       return false;
     }

@@ -2,6 +2,7 @@ package io.escrowmq.inbox;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.tables.internal.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -12,7 +13,7 @@ public final class CaughtErrors {
 
   /** On PostgreSQL, any error aborts the transaction. Elsewhere, a deadlock acts as a rollback. */
   public static void endTransaction(Connection connection) throws SQLException {
-    if (InboxDialect.of(connection) == InboxDialect.POSTGRESQL) {
+    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       assertThatThrownBy(() -> InboxContract.run(connection, "select 1 / 0"))
           .isInstanceOf(SQLException.class);
     } else {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.outbox.RowStore.Filter;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,7 +78,7 @@ final class OutboxAdmin {
     }
   }
 
-  <T> T withStore(RelayConnection.SqlFunction<RowStore, T> statements) throws SQLException {
+  <T> T withStore(Sql.Mapper<RowStore, T> statements) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
       return statements.apply(new RowStore(connection, table));
     }
@@ -108,7 +110,7 @@ final class OutboxAdmin {
 
   List<RejectedMessage> rejected(int limit) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
-      OutboxDialect dialect = connection.dialect();
+      Dialect dialect = connection.dialect();
       // The primary key soon leads to many rejected rows, but to a few only through the backlog.
       Totals known = lastLargeCount;
       boolean many = known != null && known.rejected() >= MIN_LARGE_TABLE_ROWS;

@@ -9,19 +9,20 @@ import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +34,6 @@ public final class OutboxTable {
   private static final MessageIdGenerator IDS = new MessageIdGenerator();
   private static final String PARAMETERS = "?, ?, ?, ?, ?, ?, ?, ?";
   private static final String VALUES = "values (" + PARAMETERS + ")";
-  private static final String SCHEMA_OF_TABLE =
-      "select current_database() || '.' || c.relnamespace::regnamespace::text from pg_catalog.pg_class c where c.oid = ";
-
-  /** The options with which drivers and cloud connectors select a server, in place of the host. */
-  private static final Pattern ADDRESS_OPTION =
-      Pattern.compile(
-          "[?&;]((?:pg)?(?:host|port)|cloudSqlInstance|alloydbInstanceName|socketFactoryArg|unixSocketPath|localSocket|junixsocket\\.file|tns_admin)=[^&;]*",
-          Pattern.CASE_INSENSITIVE);
 
   private final TableSchema schema;
   private final int maxBodyBytes;
@@ -88,7 +81,7 @@ public final class OutboxTable {
    */
   public String send(Connection connection, Outgoing message) throws SQLException {
     NewRow row = rowOf(message);
-    update(connection, insertInto + VALUES, row.values());
+    Sql.on(connection).update(insertInto + VALUES, row.values().toArray());
     return row.messageId();
   }
 
@@ -101,18 +94,18 @@ public final class OutboxTable {
   public Optional<OutboxReceipt> sendIfServed(
       Connection connection, Outgoing message, Predicate<String> served) throws SQLException {
     NewRow row = rowOf(message);
-    OutboxDialect dialect = OutboxDialect.of(connection);
-    if (dialect == OutboxDialect.POSTGRESQL) {
+    Dialect dialect = Dialect.of(DatabaseVendor.of(connection));
+    if (dialect == Dialect.POSTGRESQL) {
       return insertReturningLocation(connection, row, served);
     }
-    if (dialect == OutboxDialect.MYSQL && schema.name().isEmpty()) {
+    if (dialect == Dialect.MYSQL && schema.name().isEmpty()) {
       // A driver may have missed a USE statement, so the insert verifies the driver's catalog.
       String catalog = connection.getCatalog();
       String expected = locationOf(connection, catalog);
       List<@Nullable Object> values = new ArrayList<>(row.values());
       values.add(catalog);
       String sql = insertInto + "select " + PARAMETERS + " from dual where database() = ?";
-      if (served.test(expected) && update(connection, sql, values) == 1) {
+      if (served.test(expected) && Sql.on(connection).update(sql, values.toArray()) == 1) {
         return Optional.of(new OutboxReceipt(row.messageId(), expected));
       }
     }
@@ -120,66 +113,43 @@ public final class OutboxTable {
     if (!served.test(location)) {
       return Optional.empty();
     }
-    update(connection, insertInto + VALUES, row.values());
+    Sql.on(connection).update(insertInto + VALUES, row.values().toArray());
     return Optional.of(new OutboxReceipt(row.messageId(), location));
   }
 
   private Optional<OutboxReceipt> insertReturningLocation(
       Connection connection, NewRow row, Predicate<String> served) throws SQLException {
     String sql =
-        insertInto + VALUES + " returning id, (" + SCHEMA_OF_TABLE + "escrow_outbox.tableoid)";
-    try (PreparedStatement insert = connection.prepareStatement(sql)) {
-      RelayConnection.bind(insert, row.values());
-      try (ResultSet inserted = insert.executeQuery()) {
-        inserted.next();
-        String location = locationOf(connection, inserted.getString(2));
-        if (served.test(location)) {
-          return Optional.of(new OutboxReceipt(row.messageId(), location));
-        }
-        update(
-            connection,
-            "delete from " + name() + " where state = 'new' and id = ?",
-            List.of(inserted.getLong(1)));
-        return Optional.empty();
-      }
+        insertInto
+            + VALUES
+            + " returning id, ("
+            + TableLocator.LOCATION_BY_OID
+            + "escrow_outbox.tableoid)";
+    Map.Entry<Long, String> inserted =
+        Sql.on(connection)
+            .query(sql, it -> Map.entry(it.getLong(1), it.getString(2)), row.values().toArray())
+            .get(0);
+    String location = locationOf(connection, inserted.getValue());
+    if (served.test(location)) {
+      return Optional.of(new OutboxReceipt(row.messageId(), location));
     }
+    Sql.on(connection)
+        .update("delete from " + name() + " where state = 'new' and id = ?", inserted.getKey());
+    return Optional.empty();
   }
 
   /**
-   * Identifies the table that a connection writes to, with at most one query. The result consists
-   * of the server's address in the connection's URL, and the table's schema. On PostgreSQL, the
-   * table must exist.
+   * Identifies the table that a connection writes to. The result consists of the server's address
+   * in the connection's URL, and the table's schema. On PostgreSQL, the table must exist.
    */
   public String location(Connection connection) throws SQLException {
-    Optional<String> named = schema.name();
-    String container =
-        switch (OutboxDialect.of(connection)) {
-          case POSTGRESQL -> queryText(connection, SCHEMA_OF_TABLE + "'" + name() + "'::regclass");
-          case MYSQL ->
-              named.isPresent() ? named.get() : queryText(connection, "select database()");
-          case H2, ORACLE, SQL_SERVER ->
-              Objects.toString(connection.getCatalog(), "")
-                  + "."
-                  + (named.isPresent() ? named.get() : connection.getSchema());
-        };
-    return locationOf(connection, container);
+    TableLocator locator = new TableLocator(schema, ApplicationTable.OUTBOX.tableName());
+    return locationOf(connection, locator.location(connection));
   }
 
   private static String locationOf(Connection connection, @Nullable String container)
       throws SQLException {
-    String url = String.valueOf(connection.getMetaData().getURL());
-    String base = before(before(url, '?'), ';');
-    StringBuilder location = new StringBuilder(base.substring(base.lastIndexOf('@') + 1));
-    Matcher option = ADDRESS_OPTION.matcher(url).region(base.length(), url.length());
-    while (option.find()) {
-      location.append(' ').append(url, option.start(1), option.end());
-    }
-    return location.append(' ').append(container).toString();
-  }
-
-  private static String before(String text, char separator) {
-    int end = text.indexOf(separator);
-    return end < 0 ? text : text.substring(0, end);
+    return DatabaseLogin.of(connection).server() + " " + container;
   }
 
   String name() {
@@ -216,22 +186,5 @@ public final class OutboxTable {
   static long keyHash(String topic, String orderingKey) {
     return UUID.nameUUIDFromBytes((topic + " " + orderingKey).getBytes(UTF_8))
         .getLeastSignificantBits();
-  }
-
-  private static int update(
-      Connection connection, String sql, List<? extends @Nullable Object> values)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      RelayConnection.bind(statement, values);
-      return statement.executeUpdate();
-    }
-  }
-
-  private static String queryText(Connection connection, String sql) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql);
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return row.getString(1);
-    }
   }
 }

@@ -1,13 +1,15 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -40,7 +42,7 @@ final class RelayConnection implements AutoCloseable {
         set_config('enable_sort', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true);
       """
-          .formatted(OutboxDialect.POSTGRESQL.isReplica());
+          .formatted(Dialect.POSTGRESQL.isReplica());
 
   private final DataSource dataSource;
 
@@ -49,7 +51,7 @@ final class RelayConnection implements AutoCloseable {
 
   private long primaryId;
   private @Nullable Connection borrowed;
-  private OutboxDialect dialect = OutboxDialect.H2;
+  private Dialect dialect = Dialect.H2;
   private boolean poolAutoCommit;
   private int poolTimeoutMs;
   private int poolIsolation;
@@ -57,45 +59,28 @@ final class RelayConnection implements AutoCloseable {
   private boolean galeraChecked;
   private int poolSyncWait = UNCHANGED;
 
-  /** Converts a JDBC object, such as the current row of a result. */
-  @FunctionalInterface
-  interface SqlFunction<A, R> {
-    R apply(A argument) throws SQLException;
-  }
-
   RelayConnection(DataSource dataSource) {
     this.dataSource = dataSource;
   }
 
-  OutboxDialect dialect() throws SQLException {
+  Dialect dialect() throws SQLException {
     connection();
     return dialect;
   }
 
   /** Runs a query, and fails on a replica, where even an empty result may be wrong. */
   <T> List<T> query(
-      String sql, List<? extends @Nullable Object> values, SqlFunction<ResultSet, T> mapper)
+      String sql, List<? extends @Nullable Object> values, Sql.Mapper<ResultSet, T> mapper)
       throws SQLException {
     verifyIfOtherServer();
-    return execute(sql, values, true, statement -> rowsOf(statement, mapper));
+    return execute(sql, values, true, statement -> Sql.rows(statement.getResultSet(), mapper));
   }
 
   /** Runs a query whose result may be stale. */
   <T> List<T> queryAnyServer(
-      String sql, List<? extends @Nullable Object> values, SqlFunction<ResultSet, T> mapper)
+      String sql, List<? extends @Nullable Object> values, Sql.Mapper<ResultSet, T> mapper)
       throws SQLException {
-    return execute(sql, values, false, statement -> rowsOf(statement, mapper));
-  }
-
-  private static <T> List<T> rowsOf(Statement statement, SqlFunction<ResultSet, T> mapper)
-      throws SQLException {
-    List<T> result = new ArrayList<>();
-    try (ResultSet rows = statement.getResultSet()) {
-      while (rows.next()) {
-        result.add(mapper.apply(rows));
-      }
-    }
-    return result;
+    return execute(sql, values, false, statement -> Sql.rows(statement.getResultSet(), mapper));
   }
 
   int update(String sql, List<? extends @Nullable Object> values) throws SQLException {
@@ -108,7 +93,7 @@ final class RelayConnection implements AutoCloseable {
    * statement needs no verification, because that server has all of the relay's writes.
    */
   private void verifyIfOtherServer() throws SQLException {
-    if (dialect() == OutboxDialect.MYSQL
+    if (dialect() == Dialect.MYSQL
         && serverIds.getOrDefault(connection().unwrap(Connection.class), -1L) != primaryId) {
       verifyPrimary();
     }
@@ -116,16 +101,14 @@ final class RelayConnection implements AutoCloseable {
 
   /** Fails on a read-only MySQL or MariaDB, which still accepts the writes of a privileged user. */
   void verifyPrimary() throws SQLException {
-    if (dialect() == OutboxDialect.MYSQL) {
+    if (dialect() == Dialect.MYSQL) {
       String sql = "select " + dialect.isReplica() + ", @@global.server_id";
       primaryId = queryAnyServer(sql, List.of(), row -> fromPrimary(row).getLong(2)).get(0);
       serverIds.put(connection().unwrap(Connection.class), primaryId);
     }
   }
 
-  /**
-   * Returns a row whose first column is {@link OutboxDialect#isReplica}, unless that column is 1.
-   */
+  /** Returns a row whose first column is {@link Dialect#isReplica}, unless that column is 1. */
   static ResultSet fromPrimary(ResultSet row) throws SQLException {
     if (row.getInt(1) != 0) {
       throw SqlErrors.readOnly();
@@ -138,7 +121,7 @@ final class RelayConnection implements AutoCloseable {
    * row of a page even for an access by primary key, so inserts would wait for the commit.
    */
   int updateRows(String sql, List<? extends @Nullable Object> values) throws SQLException {
-    if (dialect() == OutboxDialect.MYSQL) {
+    if (dialect() == Dialect.MYSQL) {
       // This form applies only to the next transaction.
       update("set transaction isolation level read committed", List.of());
     }
@@ -153,13 +136,13 @@ final class RelayConnection implements AutoCloseable {
    */
   boolean correctIsolation() throws SQLException {
     Connection connection = connection();
-    if (isolationChecked || dialect == OutboxDialect.POSTGRESQL) {
+    if (isolationChecked || dialect == Dialect.POSTGRESQL) {
       return false;
     }
     int level = connection.getTransactionIsolation();
     // With auto-commit, a query of InnoDB takes no locks at any level.
     boolean wrong =
-        dialect == OutboxDialect.MYSQL
+        dialect == Dialect.MYSQL
             ? level == Connection.TRANSACTION_READ_UNCOMMITTED
             : level != Connection.TRANSACTION_READ_COMMITTED;
     if (wrong) {
@@ -170,46 +153,32 @@ final class RelayConnection implements AutoCloseable {
     return wrong;
   }
 
-  static void bind(PreparedStatement statement, List<? extends @Nullable Object> values)
-      throws SQLException {
-    int index = 0;
-    for (Object value : values) {
-      index++;
-      if (value instanceof Long number) {
-        statement.setLong(index, number);
-      } else if (value instanceof byte[] bytes) {
-        statement.setBytes(index, bytes);
-      } else if (value instanceof long[] numbers) {
-        statement.setObject(index, numbers);
-      } else {
-        statement.setString(index, (String) value);
-      }
-    }
-  }
-
   private <T> T execute(
       String sql,
       List<? extends @Nullable Object> values,
       boolean needsPrimary,
-      SqlFunction<Statement, T> reader)
+      Sql.Mapper<Statement, T> reader)
       throws SQLException {
     Connection connection = connection();
-    boolean wrapped = dialect == OutboxDialect.POSTGRESQL;
-    try (PreparedStatement statement =
-        connection.prepareStatement(wrapped ? POSTGRESQL_PREFIX + sql + "; commit" : sql)) {
-      bind(statement, values);
-      if (dialect == OutboxDialect.ORACLE) {
-        statement.setFetchSize(RowStore.MAX_PAGE_ROWS);
-      }
-      statement.execute();
-      if (wrapped) {
-        statement.getMoreResults();
-        if (needsPrimary) {
-          rowsOf(statement, RelayConnection::fromPrimary);
-        }
-        statement.getMoreResults();
-      }
-      return reader.apply(statement);
+    boolean wrapped = dialect == Dialect.POSTGRESQL;
+    Sql.Mapper<PreparedStatement, T> execution =
+        statement -> {
+          if (dialect == Dialect.ORACLE) {
+            statement.setFetchSize(RowStore.MAX_PAGE_ROWS);
+          }
+          statement.execute();
+          if (wrapped) {
+            statement.getMoreResults();
+            if (needsPrimary) {
+              Sql.rows(statement.getResultSet(), RelayConnection::fromPrimary);
+            }
+            statement.getMoreResults();
+          }
+          return reader.apply(statement);
+        };
+    try {
+      String text = wrapped ? POSTGRESQL_PREFIX + sql + "; commit" : sql;
+      return Sql.on(connection).run(text, execution, values.toArray());
     } catch (SQLException e) {
       recover(connection, e);
       throw e;
@@ -219,7 +188,7 @@ final class RelayConnection implements AutoCloseable {
   private void recover(Connection connection, SQLException failure) {
     try {
       if (!PooledConnections.evictIfReadOnly(connection, failure)
-          && (dialect == OutboxDialect.POSTGRESQL || dialect == OutboxDialect.MYSQL)) {
+          && (dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL)) {
         run(connection, "rollback");
       }
     } catch (SQLException e) {
@@ -237,7 +206,7 @@ final class RelayConnection implements AutoCloseable {
     poolIsolation = UNCHANGED;
     poolTimeoutMs = UNCHANGED;
     isolationChecked = false;
-    dialect = OutboxDialect.of(connection);
+    dialect = Dialect.of(DatabaseVendor.of(connection));
     poolTimeoutMs = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
     PooledConnections.correctAutoCommit(connection);
@@ -245,7 +214,7 @@ final class RelayConnection implements AutoCloseable {
     if (!poolAutoCommit) {
       connection.setAutoCommit(true);
     }
-    if (dialect == OutboxDialect.MYSQL) {
+    if (dialect == Dialect.MYSQL) {
       preventStaleReads(connection);
     } else {
       correctIsolation();

@@ -1,5 +1,6 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.internal.Dialect;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -83,7 +84,7 @@ final class RowScanner {
 
   private List<OutboxRow> readNewFromFloor() throws SQLException {
     // A query with READPAST is not a snapshot: rows can commit behind it, as behind a sweep.
-    boolean bounded = backlog || store.dialect() == OutboxDialect.SQL_SERVER;
+    boolean bounded = backlog || store.dialect() == Dialect.SQL_SERVER;
     long endId = bounded ? store.maxId() : Long.MAX_VALUE;
     List<OutboxRow> found = endId == 0 ? List.of() : readFromFloor(RowStates.NEW, finalId);
     List<OutboxRow> rows = upTo(endId, found);
@@ -134,7 +135,7 @@ final class RowScanner {
 
   /** Advances the final id on PostgreSQL, where deleted rows stay until the next vacuum. */
   void poll() throws SQLException {
-    if (highestId - finalId < MIN_FINAL_ID_STEP || store.dialect() != OutboxDialect.POSTGRESQL) {
+    if (highestId - finalId < MIN_FINAL_ID_STEP || store.dialect() != Dialect.POSTGRESQL) {
       return;
     }
     List<String> current = store.openWriters();

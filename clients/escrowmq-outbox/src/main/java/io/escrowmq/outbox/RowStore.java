@@ -2,6 +2,8 @@ package io.escrowmq.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -57,14 +59,14 @@ final class RowStore {
     this.table = table.name();
   }
 
-  OutboxDialect dialect() throws SQLException {
+  Dialect dialect() throws SQLException {
     return connection.dialect();
   }
 
   /** Returns the first rows of a state above an id, in the order of ids. */
   List<OutboxRow> read(String state, long afterId, int limit) throws SQLException {
     // With an equality, PostgreSQL may follow the primary key through the rows of all states.
-    return dialect() == OutboxDialect.POSTGRESQL
+    return dialect() == Dialect.POSTGRESQL
         ? select(
             table,
             "(state, id) > (?, ?) and state <= ?",
@@ -149,7 +151,7 @@ final class RowStore {
       String order,
       int limit)
       throws SQLException {
-    OutboxDialect dialect = dialect();
+    Dialect dialect = dialect();
     String sql =
         "select "
             + dialect.isReplica()
@@ -200,8 +202,7 @@ final class RowStore {
     return selectById("id, nonce", rows, row -> new RowId(row.getLong(1), row.getLong(2)));
   }
 
-  private <T> List<T> selectById(
-      String columns, List<RowId> rows, RelayConnection.SqlFunction<ResultSet, T> mapper)
+  private <T> List<T> selectById(String columns, List<RowId> rows, Sql.Mapper<ResultSet, T> mapper)
       throws SQLException {
     if (rows.isEmpty()) {
       return List.of();
@@ -218,7 +219,7 @@ final class RowStore {
     List<@Nullable Object> values = new ArrayList<>();
     // Without READPAST, because SQL Server would skip a row while an operator resolves it.
     String from =
-        dialect() == OutboxDialect.SQL_SERVER ? dialect().byId(table) : dialect().byState(table);
+        dialect() == Dialect.SQL_SERVER ? dialect().byId(table) : dialect().byState(table);
     String select = "select key_hash, id from " + from + " where ";
     String sql =
         select
@@ -235,7 +236,7 @@ final class RowStore {
 
   /** Returns the lowest id of each state with a prefix, by the rest of the state. */
   Map<String, Long> firstIds(String prefix) throws SQLException {
-    if (dialect() == OutboxDialect.POSTGRESQL) {
+    if (dialect() == Dialect.POSTGRESQL) {
       return firstIdsBySkipping(prefix);
     }
     String sql =
@@ -275,13 +276,13 @@ final class RowStore {
   /** Whether a row is in a state with the prefix. */
   boolean hasRows(String prefix) throws SQLException {
     String from =
-        dialect() == OutboxDialect.SQL_SERVER ? dialect().byId(table) : dialect().byState(table);
+        dialect() == Dialect.SQL_SERVER ? dialect().byId(table) : dialect().byState(table);
     String sql =
         "select state from "
             + from
             + " where "
             + RowStates.startsWith(prefix)
-            + (dialect() == OutboxDialect.ORACLE ? "" : " order by state")
+            + (dialect() == Dialect.ORACLE ? "" : " order by state")
             + dialect().limit(1);
     return !connection.query(sql, List.of(), row -> row.getString(1)).isEmpty();
   }
@@ -397,7 +398,7 @@ final class RowStore {
   }
 
   private String isOneOf(List<RowId> rows, List<@Nullable Object> values) throws SQLException {
-    if (dialect() == OutboxDialect.POSTGRESQL) {
+    if (dialect() == Dialect.POSTGRESQL) {
       values.add(rows.stream().mapToLong(RowId::id).toArray());
       values.add(rows.stream().mapToLong(RowId::nonce).toArray());
       // With the statistics of an empty table, a plain condition may scan the whole index of

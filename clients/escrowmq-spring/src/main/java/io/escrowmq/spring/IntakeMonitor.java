@@ -1,10 +1,9 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,13 +87,14 @@ public final class IntakeMonitor implements SmartInitializingSingleton, AutoClos
    * Compares two checks. A row's age proves no stall, because its transaction may have been long.
    */
   private Optional<String> stallIn(String tenant, Connection connection) throws SQLException {
-    Optional<String> schema = query(connection, FIND_SCHEMA);
+    Sql sql = new Sql(connection, CHECK_INTERVAL_SECONDS);
+    Optional<String> schema = sql.text(FIND_SCHEMA);
     if (schema.isEmpty()) {
       return Optional.of(
           "The function escrowmq_send is missing: './mq ddl intake' prints its script");
     }
     String table = schema.get() + ".escrow_intake";
-    String oldest = query(connection, "select min(id) from " + table).orElse("");
+    String oldest = sql.text("select min(id) from " + table).orElse("");
     if (!oldest.equals(oldestIds.put(tenant, oldest)) || oldest.isEmpty()) {
       return Optional.empty();
     }
@@ -103,15 +103,6 @@ public final class IntakeMonitor implements SmartInitializingSingleton, AutoClos
             + table
             + ", and no server is moving them. Start a server that has this intake"
             + " (escrowmq.intake.NAME.url, docs/enqueue.md), or check that server's log");
-  }
-
-  private static Optional<String> query(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(CHECK_INTERVAL_SECONDS);
-      try (ResultSet row = statement.executeQuery(sql)) {
-        return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
-      }
-    }
   }
 
   /** Returns one line for each intake table that was stalled or unreadable at the last check. */

@@ -40,7 +40,7 @@ final class Modules {
           Map.entry("storage.rocksdb", Set.of("spi.storage", "rocksdb.files")),
           Map.entry("storage.ignite", Set.of("database.store", "spi.storage")),
           Map.entry("database.store", Set.of("codec", "spi.storage")),
-          Map.entry("storage.jdbc", Set.of("codec", "database.store", "spi.storage")),
+          Map.entry("storage.jdbc", Set.of("codec", "database.store", "spi.storage", "tables")),
           Map.entry(
               "storage.raft", Set.of("codec", "certificates", "spi.storage", "storage.commitlog")),
           Map.entry("tx", Set.of("codec", "spi.protocol", "spi.storage")),

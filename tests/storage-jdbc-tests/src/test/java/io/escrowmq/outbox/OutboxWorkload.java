@@ -24,12 +24,8 @@ public final class OutboxWorkload implements Workload {
   @Override
   public Map<String, String> notExercised() {
     return Map.of(
-        "OutboxTable: select database()",
-        "MySQL only",
         "RelayConnection: select %s, @@global",
-        "MySQL only",
-        "RowStore: select state, min(id)",
-        "not for PostgreSQL");
+        "MySQL only", "RowStore: select state, min(id)", "not for PostgreSQL");
   }
 
   @Override

@@ -6,6 +6,9 @@ import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.JdbiFactory;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -47,6 +50,7 @@ public final class JournalCheck implements AutoCloseable {
   private final ConnectionPool database;
   private final String insert;
   private final String select;
+  private final TableSchema schema;
 
   /** Whether the default collation treats keys as equal that differ in case or trailing spaces. */
   private final boolean lenientCollation;
@@ -102,6 +106,8 @@ public final class JournalCheck implements AutoCloseable {
                 location.keyColumn(),
                 location.table(),
                 location.keyColumn());
+    int dot = location.table().indexOf('.');
+    this.schema = TableSchema.of(dot < 0 ? null : location.table().substring(0, dot));
     this.lenientCollation = url.text().startsWith("jdbc:mariadb:");
   }
 
@@ -159,7 +165,7 @@ public final class JournalCheck implements AutoCloseable {
    * Determines the final outcome for the key.
    *
    * @return empty if the outcome cannot be determined now, because a local transaction has locked
-   *     the row or the row was deleted
+   *     the row, the row was deleted, or the key may belong to another tenant's journal
    * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Verdict> settle(String key) throws SQLException {
@@ -168,10 +174,14 @@ public final class JournalCheck implements AutoCloseable {
 
   private Optional<Verdict> settle(Handle handle, String key) throws SQLException {
     try {
+      if (JournalKeys.journalId(key).isPresent()
+          && new JournalTable(schema, handle.getConnection()).mayBeForeign(key)) {
+        return read(handle, key).filter(Verdict.COMMITTED::equals);
+      }
       return tombstone(handle, key) ? Optional.of(Verdict.ROLLED_BACK) : read(handle, key);
     } catch (JdbiException e) {
       SQLException failure = SqlFailure.unwrap(e);
-      if (isBusy(failure)) {
+      if (JournalTable.isBusy(failure)) {
         return Optional.empty();
       }
       throw failure;
@@ -228,19 +238,5 @@ public final class JournalCheck implements AutoCloseable {
       default ->
           throw new SQLException("the journal row of " + key + " has the unknown state " + state);
     };
-  }
-
-  /**
-   * Whether the failure is due to a local transaction in flight, a deadlock or a statement timeout.
-   */
-  private static boolean isBusy(SQLException e) {
-    String state = String.valueOf(e.getSQLState());
-    return state.startsWith("40") // serialization failure, deadlock
-        || state.equals("57014") // PostgreSQL, H2: canceled by the statement timeout
-        || state.equals("55P03") // PostgreSQL: lock not available
-        || state.equals("HYT00") // H2: lock timeout
-        || state.equals("70100") // MariaDB: interrupted by the statement timeout
-        || e.getErrorCode() == 1205 // MariaDB: lock wait timeout
-        || e instanceof java.sql.SQLTimeoutException;
   }
 }

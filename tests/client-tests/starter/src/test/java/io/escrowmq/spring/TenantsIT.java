@@ -2,13 +2,20 @@ package io.escrowmq.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.light.Outcome;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.sending.JournalDirectory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,9 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
@@ -182,6 +191,113 @@ class TenantsIT {
     assertCheckBacks(running, new BusinessDatabase(routing));
     assertSchemaSwitch(running, "use ");
     assertRelays(running, routing);
+  }
+
+  @Test
+  void bothModesTellAnUnlistedCloneFromItsOriginal(TestServer.Running running) throws SQLException {
+    try (DevPostgres other = DevPostgres.start()) {
+      String north = running.postgres().url("cloned");
+      String south = other.url("cloned");
+
+      assertIdentities(running, north, south, "create role teller superuser login");
+    }
+  }
+
+  @Test
+  @Tag("mariadb")
+  void clonesOnMariaDb(TestServer.Running running) throws Exception {
+    try (DevMariaDb first = DevMariaDb.start();
+        DevMariaDb second = DevMariaDb.start()) {
+      assertIdentities(
+          running,
+          first.url("cloned"),
+          second.url("cloned"),
+          "grant all on *.* to teller@localhost identified by 'secret'");
+    }
+  }
+
+  private void assertIdentities(
+      TestServer.Running running, String north, String south, String createUser)
+      throws SQLException {
+    String otherUser = "&user=teller&password=secret";
+    DataSource original = new DriverManagerDataSource(north);
+    DataSource clone = new DriverManagerDataSource(south);
+    DataSource proxied =
+        reporting(north, DataSource.class, new DriverManagerDataSource(south + otherUser));
+    DataSource sameTable = new DriverManagerDataSource(north + otherUser);
+    for (DataSource source : List.of(original, clone)) {
+      SendingApplication.withTables(new BusinessDatabase(source));
+      new JdbcTemplate(source).execute(createUser);
+      new JdbcTemplate(source)
+          .update("insert into escrow_tx (tx_id, state) values ('journal:0123456789ab', 'J')");
+    }
+    assertAll(
+        () ->
+            assertThat(checkBack(running, original, clone)).as("clone").isEqualTo(Outcome.UNKNOWN),
+        () ->
+            assertThat(checkBack(running, original, proxied))
+                .as("proxy")
+                .isEqualTo(Outcome.UNKNOWN),
+        () -> assertThat(checkBack(running, original, sameTable)).isEqualTo(Outcome.ROLLBACK),
+        () ->
+            assertThatThrownBy(() -> sendToOutbox(running, original, clone))
+                .hasMessageContaining("EscrowTenants"),
+        () ->
+            assertThatThrownBy(() -> sendToOutbox(running, original, proxied))
+                .hasMessageContaining("EscrowTenants"),
+        () -> sendToOutbox(running, original, sameTable));
+  }
+
+  /** Returns the answer for a tenant's transaction whose row the default journal lacks. */
+  private static Outcome checkBack(
+      TestServer.Running running, DataSource usual, DataSource tenant) {
+    BusinessDatabase database = withUnlisted(usual, tenant);
+    TENANT.set("unlisted");
+    try (SendingApplication bank =
+        new SendingApplication(running, TransactionMode.HALF, database)) {
+      bank.crashAfter(true, "paid");
+      String key =
+          bank.sql.queryForObject(
+              "delete from escrow_tx where state = 'C' returning tx_id", String.class);
+      TENANT.remove();
+      return new JournalDirectory(database.access()).outcome(key);
+    }
+  }
+
+  private static void sendToOutbox(
+      TestServer.Running running, DataSource usual, DataSource tenant) {
+    TENANT.remove();
+    try (SendingApplication bank =
+        new SendingApplication(running, TransactionMode.OUTBOX, withUnlisted(usual, tenant))) {
+      TENANT.set("unlisted");
+      bank.commit(() -> bank.send("paid"));
+    }
+  }
+
+  /** Routes by the current tenant, in a way that the starter cannot inspect. */
+  private static BusinessDatabase withUnlisted(DataSource usual, DataSource tenant) {
+    return new BusinessDatabase(
+        new DelegatingDataSource(usual) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            return (TENANT.get() == null ? usual : tenant).getConnection();
+          }
+        });
+  }
+
+  /** Makes connections report another URL, as if a proxy at that URL had selected their server. */
+  private static <T> T reporting(String url, Class<T> type, Object target) {
+    InvocationHandler handler =
+        (self, method, arguments) -> {
+          Object result = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+          return switch (method.getName()) {
+            case "getConnection", "getMetaData" -> reporting(url, method.getReturnType(), result);
+            case "getURL" -> url;
+            default -> result;
+          };
+        };
+    return type.cast(
+        Proxy.newProxyInstance(TenantsIT.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /** A listener, whose presence makes the starter look for the inbox. */

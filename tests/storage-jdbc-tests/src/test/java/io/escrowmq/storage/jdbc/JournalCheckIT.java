@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.storage.jdbc.journal.JournalCheck.Verdict;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -86,6 +90,36 @@ final class JournalCheckIT {
         assertThat(verdict(check, key))
             .isEqualTo(commits ? Verdict.COMMITTED : Verdict.ROLLED_BACK);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h2", "postgresql"})
+  void aMissingRowOfTheStarterCountsOnlyInItsOwnJournal(String vendor) throws SQLException {
+    String url = prepared(vendor);
+    try (JournalCheck check = new JournalCheck(place(url));
+        Connection connection = DriverManager.getConnection(url)) {
+      JournalTable table = new JournalTable(TableSchema.DEFAULT, connection);
+      String own = JournalKeys.idOf(table.name(), table.location(), "");
+      String tenant = JournalKeys.idOf(table.name(), "bank.south", "");
+      String released = "67f42db0-1a3185c5000-%s-0123456789abcdef0123456789";
+
+      assertThat(check.settle(released.formatted(tenant))).isEmpty();
+      assertThat(check.settle(released.formatted(own))).contains(Verdict.ROLLED_BACK);
+      JournalKeys keys = new JournalKeys("bank", "a:9876");
+      DatabaseLogin login = table.login();
+      DatabaseLogin restarted = new DatabaseLogin(url, login.server(), login.user(), "earlier");
+      DatabaseLogin otherUser = new DatabaseLogin(url, "alias", "teller", login.instance());
+      DatabaseLogin clone = new DatabaseLogin(url, login.server(), "teller", "other");
+      for (DatabaseLogin same : List.of(restarted, otherUser)) {
+        assertThat(check.settle(keys.next(own, table.location(), same, 1)))
+            .contains(Verdict.ROLLED_BACK);
+      }
+      assertThat(check.settle(keys.next(own, table.location(), clone, 1))).isEmpty();
+      assertThat(check.settle(keys.next(tenant, "bank.south", login, 1))).isEmpty();
+
+      table.tryInsert(released.formatted(tenant));
+      assertThat(check.settle(released.formatted(tenant))).contains(Verdict.COMMITTED);
     }
   }
 

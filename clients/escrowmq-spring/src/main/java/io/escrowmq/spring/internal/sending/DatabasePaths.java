@@ -7,6 +7,7 @@ import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -3,16 +3,13 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
-import java.sql.Types;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Inserts one row per message in the transaction itself; see {@code docs/enqueue.md}.
@@ -23,42 +20,24 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
     implements CommitPath.Participant {
 
   /**
-   * Calls the function {@code escrowmq_send}. The parameters are the topic, body, keys, tag, header
-   * names, header values, ordering key and delivery time.
+   * Calls the function {@code escrowmq_send}. The parameters are {@link IntakeTable#valuesOf} and
+   * the delivery time.
    */
   private static final String SEND =
-      "select escrowmq_send(?, ?, message_keys => ?, tags => ?, properties => jsonb_object(?, ?),"
-          + " ordering_key => ?, deliver_at => ?)";
+      "select escrowmq_send(?, ?, message_keys => ?, tags => ?, ordering_key => ?,"
+          + " properties => jsonb_object(?::text[], ?::text[]), deliver_at => ?::timestamptz)";
 
   @Override
   public void add(MessageDraft message) {
-    write(
-        message,
-        connection -> {
-          if (isDirect(message)) {
-            table.orElseThrow().add(connection, message);
-          } else {
-            send(connection, message);
-          }
-          return message;
-        });
+    write(message, false);
   }
 
   @Override
   public String addForId(MessageDraft message) {
-    return write(
-        message,
-        connection ->
-            isDirect(message)
-                ? table.orElseThrow().addForId(connection, message)
-                : send(connection, message));
+    return write(message, true);
   }
 
-  private boolean isDirect(MessageDraft message) {
-    return table.isPresent() && IntakeTable.accepts(message);
-  }
-
-  private <T> T write(MessageDraft message, PooledConnections.Action<T> writing) {
+  private String write(MessageDraft message, boolean needsId) {
     if (message.priority() != null) {
       // The application cannot know whether the server that reads the row has priorities.
       throw new IllegalStateException(
@@ -67,7 +46,12 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
               + " escrowmq.client.transactions to half or outbox");
     }
     try {
-      return database.access().inTransaction(writing);
+      return database
+          .access()
+          .inTransaction(connection ->
+              table.isPresent() && IntakeTable.accepts(message)
+                  ? table.get().add(connection, message, needsId)
+                  : send(connection, message));
     } catch (SQLException e) {
       throw new SendFailedException(
           message + " was not accepted by escrowmq_send: " + e.getMessage(), e);
@@ -79,40 +63,8 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
    * id.
    */
   private static String send(Connection connection, MessageDraft message) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SEND)) {
-      statement.setString(1, message.topic());
-      statement.setBytes(2, message.bytes());
-      statement.setString(3, message.joinedKeys());
-      statement.setString(4, message.tag());
-      setHeaders(statement, 5, message.headers());
-      statement.setString(7, message.orderingKey());
-      if (message.deliverAt() == null) {
-        statement.setNull(8, Types.TIMESTAMP_WITH_TIMEZONE);
-      } else {
-        statement.setTimestamp(8, Timestamp.from(message.deliverAt()));
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        row.next();
-        return row.getString(1);
-      }
-    }
-  }
-
-  /**
-   * Binds the header names and values. Without headers both are null, because the function would
-   * spend time inspecting an empty object.
-   */
-  static void setHeaders(PreparedStatement statement, int at, Map<String, String> headers)
-      throws SQLException {
-    if (headers.isEmpty()) {
-      statement.setNull(at, Types.ARRAY);
-      statement.setNull(at + 1, Types.ARRAY);
-      return;
-    }
-    Connection connection = statement.getConnection();
-    List<String> names = List.copyOf(headers.keySet());
-    statement.setArray(at, connection.createArrayOf("text", names.toArray()));
-    statement.setArray(
-        at + 1, connection.createArrayOf("text", names.stream().map(headers::get).toArray()));
+    List<@Nullable Object> values = IntakeTable.valuesOf(connection, message);
+    values.add(message.deliverAt() == null ? null : Timestamp.from(message.deliverAt()));
+    return Sql.on(connection).texts(SEND, values.toArray()).get(0);
   }
 }

@@ -69,7 +69,7 @@ public final class HalfMessagePath implements CommitPath {
   /** Connects and names the journals, so that the first message need not wait. */
   void connect() throws SQLException {
     for (DatabaseAccess tenant : database.tenants().values()) {
-      nameOf(tenant);
+      tenant.withJournal(journals::name);
     }
     connected();
   }
@@ -125,13 +125,9 @@ public final class HalfMessagePath implements CommitPath {
           "Set spring.application.name or escrowmq.client.group.");
     }
     try {
-      return SharedClient.UNNAMED + "-" + nameOf(database);
+      return SharedClient.UNNAMED + "-" + database.withJournal(journals::name);
     } catch (SQLException e) {
       throw HalfTransaction.journalFailure(e);
     }
-  }
-
-  private String nameOf(DatabaseAccess tenant) throws SQLException {
-    return tenant.withAutoCommit(connection -> journals.name(new JournalTable(tenant, connection)));
   }
 }

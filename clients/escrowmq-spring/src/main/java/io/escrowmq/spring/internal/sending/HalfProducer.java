@@ -8,6 +8,8 @@ import io.escrowmq.light.Transactions;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.JournalKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +46,7 @@ final class HalfProducer {
     this.transactions =
         client.get().transactions(group, journals::outcome).timeout(timeout).ordered();
     this.journals = journals;
-    this.keys = new JournalKeys(group, client.address());
+    this.keys = new JournalKeys(group, client.address().servers());
     this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);
   }
 
@@ -59,8 +61,8 @@ final class HalfProducer {
     cleaner.clean(nowMs);
   }
 
-  String newKey(JournalDirectory.Identity journal) {
-    return keys.next(journal.id(), System.currentTimeMillis());
+  String newKey(JournalDirectory.Identity journal, DatabaseLogin login) {
+    return keys.next(journal.id(), journal.location(), login, System.currentTimeMillis());
   }
 
   Transaction begin(String key) {

@@ -7,10 +7,11 @@ import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
-import io.escrowmq.spring.internal.sending.JournalTable.Insertion;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.JournalTable.Insertion;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -91,13 +92,13 @@ final class HalfTransaction implements CommitPath.Participant {
 
   private Row write(Connection connection, MessageDraft message, boolean holdEarly)
       throws SQLException {
-    JournalTable table = new JournalTable(database, connection);
+    JournalTable table = new JournalTable(database.schema(), connection);
     Optional<Identity> predicted =
         last == null ? journals.predict(table) : Optional.of(last.journal());
     for (int attempt = 0; attempt < 2; attempt++) {
       Identity journal =
           attempt == 0 && predicted.isPresent() ? predicted.get() : journals.identify(table);
-      String key = producer.newKey(journal);
+      String key = producer.newKey(journal, table.login());
       if (holdEarly) {
         abandonEarlyHold();
         early = producer.holdEarly(key, message.outgoing());
@@ -141,7 +142,8 @@ final class HalfTransaction implements CommitPath.Participant {
   /** Returns the number of messages that are held. */
   private int holdSurvivors(Connection connection, List<Row> rows) throws SQLException {
     // During the commit, each row is held right after it is written.
-    List<Row> survivors = prepared ? rows : survivors(new JournalTable(database, connection), rows);
+    List<Row> survivors =
+        prepared ? rows : survivors(new JournalTable(database.schema(), connection), rows);
     for (int from = 0; from < survivors.size(); from += MAX_MESSAGES) {
       hold(connection, survivors.subList(from, Math.min(from + MAX_MESSAGES, survivors.size())));
     }
@@ -174,7 +176,7 @@ final class HalfTransaction implements CommitPath.Participant {
       claimed = early.claim(System.currentTimeMillis());
       if (claimed.isEmpty()) {
         // The rollback of the expired hold may be lost, so its key must not be committed.
-        new JournalTable(database, connection).delete(List.of(first.key()));
+        new JournalTable(database.schema(), connection).delete(List.of(first.key()));
         first = write(connection, first.message(), false);
       }
     }
@@ -190,7 +192,7 @@ final class HalfTransaction implements CommitPath.Participant {
       producer.decide(holding, Outcome.ROLLBACK);
       if (prepared) {
         // The caller of send may catch the exception, and let the commit continue.
-        new JournalTable(database, connection).delete(List.of(first.key()));
+        new JournalTable(database.schema(), connection).delete(List.of(first.key()));
       }
       throw e;
     }
@@ -237,7 +239,7 @@ final class HalfTransaction implements CommitPath.Participant {
   /** Reads the journal on the transaction's connection, which reaches even an unlisted tenant. */
   private Outcome readOutcome(Row row) throws SQLException {
     Connection connection = row.connection();
-    JournalTable table = new JournalTable(database, connection);
+    JournalTable table = new JournalTable(database.schema(), connection);
     // After a commit that has thrown, the connection could still see uncommitted rows.
     endTransaction(connection);
     try {
@@ -245,7 +247,7 @@ final class HalfTransaction implements CommitPath.Participant {
         return Outcome.COMMIT;
       }
       return table.location().equals(row.journal().location())
-          ? journals.settle(connection, row.key())
+          ? JournalDirectory.outcomeOf(table.settle(row.key()))
           : Outcome.UNKNOWN;
     } finally {
       endTransaction(connection);

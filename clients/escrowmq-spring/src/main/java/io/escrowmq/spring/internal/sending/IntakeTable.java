@@ -3,17 +3,19 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.internal.TopicNames;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert
@@ -66,19 +68,11 @@ public record IntakeTable(
 
   private static final int MAX_TEXT_CHARS = 340;
 
-  /** Finds the table that {@code escrowmq_send} fills when it is called on this connection. */
-  static Optional<IntakeTable> find(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(FIND)) {
-      return row.next() ? Optional.of(in(row.getString(1))) : Optional.empty();
-    }
-  }
-
   private static IntakeTable in(String schema) {
     return new IntakeTable(
         "insert into %s.escrow_intake (topic, body) values (?, ?)".formatted(schema),
         ("insert into %s.escrow_intake (topic, body, message_keys, tags, ordering_key, properties)"
-                + " values (?, ?, ?, ?, ?, jsonb_object(?, ?))")
+                + " values (?, ?, ?, ?, ?, jsonb_object(?::text[], ?::text[]))")
             .formatted(schema),
         (" returning %s.escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20) | (id &"
                 + " 1048575)))")
@@ -124,53 +118,44 @@ public record IntakeTable(
                 text -> text.length() <= MAX_TEXT_CHARS && text.chars().allMatch(c -> c >= ' '));
   }
 
-  /** Inserts a row. */
-  void add(Connection connection, MessageDraft message) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(insert(message))) {
-      bind(statement, message);
-      statement.executeUpdate();
+  /** Inserts a row. Returns the message id only if needed, because it costs the database time. */
+  String add(Connection connection, MessageDraft message, boolean needsId) throws SQLException {
+    String insert = isBare(message) ? insertMinimal : insertFull;
+    Object[] values =
+        isBare(message)
+            ? new Object[] {message.topic(), message.bytes()}
+            : valuesOf(connection, message).toArray();
+    String id = "";
+    if (needsId) {
+      id = Sql.on(connection).texts(insert + returning, values).get(0);
+    } else {
+      Sql.on(connection).update(insert, values);
     }
     notifyRelayIfIdle(connection);
+    return id;
   }
 
-  /** Inserts a row and returns the message id, which costs the database extra time. */
-  String addForId(Connection connection, MessageDraft message) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(insert(message) + returning)) {
-      bind(statement, message);
-      try (ResultSet row = statement.executeQuery()) {
-        row.next();
-        String id = row.getString(1);
-        notifyRelayIfIdle(connection);
-        return id;
-      }
+  /**
+   * Returns the topic, body, keys, tag, ordering key, header names and header values. Without
+   * headers the last two are null, because the function would spend time inspecting an empty
+   * object.
+   */
+  static List<@Nullable Object> valuesOf(Connection connection, MessageDraft message)
+      throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>(List.of(message.topic(), message.bytes()));
+    values.addAll(Arrays.asList(message.joinedKeys(), message.tag(), message.orderingKey()));
+    List<String> names = List.copyOf(message.headers().keySet());
+    for (List<String> texts : List.of(names, names.stream().map(message.headers()::get).toList())) {
+      values.add(texts.isEmpty() ? null : connection.createArrayOf("text", texts.toArray()));
     }
-  }
-
-  private String insert(MessageDraft message) {
-    return isBare(message) ? insertMinimal : insertFull;
-  }
-
-  private static void bind(PreparedStatement statement, MessageDraft message) throws SQLException {
-    statement.setString(1, message.topic());
-    statement.setBytes(2, message.bytes());
-    if (!isBare(message)) {
-      statement.setString(3, message.joinedKeys());
-      statement.setString(4, message.tag());
-      statement.setString(5, message.orderingKey());
-      EnqueuePath.setHeaders(statement, 6, message.headers());
-    }
+    return values;
   }
 
   private void notifyRelayIfIdle(Connection connection) throws SQLException {
     long nowNanos = System.nanoTime();
-    if (nowNanos - checkedNanos.get() < RELAY_CHECK_INTERVAL_NANOS) {
-      return;
-    }
-    try (Statement statement = connection.createStatement();
-        ResultSet called = statement.executeQuery(notifyRelay)) {
-      if (!called.next()) {
-        checkedNanos.set(nowNanos);
-      }
+    if (nowNanos - checkedNanos.get() >= RELAY_CHECK_INTERVAL_NANOS
+        && Sql.on(connection).texts(notifyRelay).isEmpty()) {
+      checkedNanos.set(nowNanos);
     }
   }
 
@@ -182,6 +167,6 @@ public record IntakeTable(
     // Each tenant's function may fill another table.
     return database.listsTenants() || database.routing().isPresent() || !database.canEnqueue()
         ? Optional.empty()
-        : database.inspect(IntakeTable::find);
+        : database.inspect(it -> Sql.on(it).text(FIND).map(IntakeTable::in));
   }
 }

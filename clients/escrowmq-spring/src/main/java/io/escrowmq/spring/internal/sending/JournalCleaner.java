@@ -1,8 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
-import io.escrowmq.tables.PooledConnections;
-import java.sql.Connection;
+import io.escrowmq.tables.internal.JournalKeys;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -79,13 +78,11 @@ final class JournalCleaner {
   }
 
   private void clean(DatabaseAccess database, long cutoffMs) throws SQLException {
-    Set<String> ids = database.withAutoCommit(it -> journals.ids(new JournalTable(database, it)));
+    Set<String> ids = database.withJournal(journals::ids);
     List<String> page = List.of(keys.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
-      page =
-          database.withAutoCommit(it ->
-              new JournalTable(database, it).keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
+      page = database.withJournal(it -> it.keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
       // The brokers are asked after the rows are read: a committed row's message is held by then.
       List<String> obsolete =
           decided(
@@ -94,19 +91,8 @@ final class JournalCleaner {
                       keys.isOlder(key, cutoffMs)
                           && ids.contains(JournalKeys.journalId(key).orElseThrow()))
                   .toList());
-      database.withAutoCommit(connection -> delete(database, connection, obsolete));
+      database.withJournal(it -> it.deleteObsolete(obsolete));
     } while (page.size() == PAGE_ROWS);
-  }
-
-  /** Uses read committed, in which MySQL takes no gap locks that would block senders. */
-  private static int delete(DatabaseAccess database, Connection connection, List<String> obsolete)
-      throws SQLException {
-    return PooledConnections.withReadCommitted(
-        connection,
-        same -> {
-          new JournalTable(database, same).delete(obsolete);
-          return obsolete.size();
-        });
   }
 
   private List<String> decided(List<String> candidates) {

@@ -1,10 +1,13 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.journal.Journal;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -27,19 +30,20 @@ import org.slf4j.LoggerFactory;
  * journal that the transaction's key names. Thread-safe.
  *
  * <p>A journal's id covers its name row and its location, because a schema that was cloned from a
- * template has the template's name row. With tenants, the id also covers the server's address.
+ * template has the template's name row. With tenants, the id also covers the server's address. A
+ * clone on another server can have the same id; see {@link JournalKeys#belongsTo}.
  */
-final class JournalDirectory {
+public final class JournalDirectory {
 
   private static final Logger log = LoggerFactory.getLogger(JournalDirectory.class);
 
   private static final long NAMING_WAIT_MS = 2_000;
 
   private final DatabaseAccess database;
-  private final Journal journal;
+
   private final boolean hasTenants;
   private final Map<Address, Identity> identities = new ConcurrentHashMap<>();
-  private final Map<String, Identity> lastByLogin = new ConcurrentHashMap<>();
+  private final Map<DatabaseLogin, Identity> lastByLogin = new ConcurrentHashMap<>();
   private final Map<String, Set<String>> idsByTenant = new ConcurrentHashMap<>();
 
   /** Whether connections with one URL have reached different journals. */
@@ -48,11 +52,11 @@ final class JournalDirectory {
   /** A journal's id for transaction keys, and its {@link JournalTable#location}. */
   record Identity(String id, String location) {}
 
-  private record Address(String server, String location, String login) {}
+  private record Address(String url, String user, String location) {}
 
-  JournalDirectory(DatabaseAccess database) {
+  public JournalDirectory(DatabaseAccess database) {
     this.database = database;
-    this.journal = database.schema().name().map(Journal::inSchema).orElseGet(Journal::create);
+
     this.hasTenants = database.listsTenants() || database.routing().isPresent();
   }
 
@@ -76,9 +80,7 @@ final class JournalDirectory {
 
   /** Returns the journal that a connection probably reaches. */
   Optional<Identity> predict(JournalTable table) throws SQLException {
-    return switchesSchemas
-        ? Optional.empty()
-        : Optional.ofNullable(lastByLogin.get(loginOf(table)));
+    return switchesSchemas ? Optional.empty() : Optional.ofNullable(lastByLogin.get(table.login()));
   }
 
   /** Returns the journal that a transaction's connection reaches, and names it if necessary. */
@@ -92,9 +94,9 @@ final class JournalDirectory {
     }
     if (identity == null) {
       // This name is not remembered, because the transaction may roll back.
-      return identity(address, table.addName());
+      return identity(address, table.name());
     }
-    Identity previous = lastByLogin.put(address.login(), identity);
+    Identity previous = lastByLogin.put(table.login(), identity);
     if (previous != null && !previous.equals(identity)) {
       switchesSchemas = true;
     }
@@ -106,37 +108,30 @@ final class JournalDirectory {
    * rolls back. The wait is limited, because senders may hold all connections of the pool.
    */
   private @Nullable Identity nameOutsideTransaction(Address address) {
-    Runnable naming =
-        () ->
-            candidates()
-                .forEach((tenant, candidate) -> {
-                  try {
-                    candidate.withAutoCommit(connection -> {
-                      JournalTable table = new JournalTable(database, connection);
-                      return addressOf(table).equals(address) ? name(table) : "";
-                    });
-                  } catch (SQLException e) {
-                    log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
-                  }
-                });
-    BoundedWait.onNewThread("journal", naming, NAMING_WAIT_MS);
+    BoundedWait.onNewThread("journal", () -> nameAt(address), NAMING_WAIT_MS);
     return identities.get(address);
+  }
+
+  private void nameAt(Address address) {
+    candidates()
+        .forEach((tenant, candidate) -> {
+          try {
+            candidate.withJournal(table -> addressOf(table).equals(address) ? name(table) : "");
+          } catch (SQLException e) {
+            log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
+          }
+        });
   }
 
   /** Returns the name of a journal, and creates one if necessary. Needs auto-commit. */
   String name(JournalTable table) throws SQLException {
-    List<String> names = table.names();
-    String name = names.isEmpty() ? table.addName() : names.get(0);
+    String name = table.name();
     remember(addressOf(table), name);
     return name;
   }
 
-  private Address addressOf(JournalTable table) throws SQLException {
-    return new Address(table.url().replaceFirst("[?;].*", ""), table.location(), loginOf(table));
-  }
-
-  private String loginOf(JournalTable table) throws SQLException {
-    return hasTenants ? table.login() : table.url();
+  private static Address addressOf(JournalTable table) throws SQLException {
+    return new Address(table.login().url(), table.login().user(), table.location());
   }
 
   private Identity remember(Address address, String name) {
@@ -145,7 +140,7 @@ final class JournalDirectory {
 
   private Identity identity(Address address, String name) {
     return new Identity(
-        JournalKeys.hash(name, address.location(), hasTenants ? address.server() : ""),
+        JournalKeys.idOf(name, address.location(), hasTenants ? address.url() : ""),
         address.location());
   }
 
@@ -160,11 +155,11 @@ final class JournalDirectory {
 
   /** Returns whether the database has a journal with the row of a transaction. */
   boolean hasRows(DatabaseAccess candidate) throws SQLException {
-    return candidate.hasRow(JournalTable.NAME, "state <> 'J'");
+    return candidate.hasRow(JournalTable.NAME, JournalTable.IS_TRANSACTION);
   }
 
   /** Answers a check-back. */
-  Outcome outcome(String key) {
+  public Outcome outcome(String key) {
     String id = JournalKeys.journalId(key).orElse("");
     Predicate<String> mayOwn =
         tenant -> id.isEmpty() || idsByTenant.getOrDefault(tenant, Set.of(id)).contains(id);
@@ -218,37 +213,24 @@ final class JournalDirectory {
   /** Returns empty if the journal knows nothing about the transaction. */
   private Optional<Outcome> outcomeIn(String tenant, Connection connection, String key)
       throws SQLException {
-    JournalTable table = new JournalTable(database, connection);
+    JournalTable table = new JournalTable(database.schema(), connection);
     Optional<String> id = JournalKeys.journalId(key);
     Set<String> ids = ids(table);
     idsByTenant.put(tenant, ids);
-    if (id.isPresent() && ids.contains(id.get())) {
-      return Optional.of(settle(connection, key));
+    if (id.isPresent() && ids.contains(id.get()) && JournalKeys.belongsTo(key, table, ids)) {
+      return Optional.of(outcomeOf(table.settle(key)));
     }
     // A key of the form NAME.UNIQUE names the default journal, whichever tenant has the row.
     boolean onlyJournal = id.isEmpty() && !hasTenants && !switchesSchemas;
     if (onlyJournal && table.names().stream().anyMatch(name -> key.startsWith(name + "."))) {
-      return Optional.of(settle(connection, key));
+      return Optional.of(outcomeOf(table.settle(key)));
     }
-    return journal
-        .written(connection, key)
+    return PooledConnections.withReadCommitted(connection, same -> table.read(key))
         .filter(committed -> committed || onlyJournal)
-        .map(JournalDirectory::outcomeOf);
+        .map(committed -> committed ? Outcome.COMMIT : Outcome.ROLLBACK);
   }
 
-  /**
-   * Returns the final outcome of a transaction; see {@link Journal#hasCommitted}.
-   *
-   * @param connection reaches the journal that the key names, and has no open transaction
-   */
-  Outcome settle(Connection connection, String key) throws SQLException {
-    return journal
-        .hasCommitted(connection, key)
-        .map(JournalDirectory::outcomeOf)
-        .orElse(Outcome.UNKNOWN);
-  }
-
-  private static Outcome outcomeOf(boolean committed) {
-    return committed ? Outcome.COMMIT : Outcome.ROLLBACK;
+  static Outcome outcomeOf(Optional<Boolean> committed) {
+    return committed.map(it -> it ? Outcome.COMMIT : Outcome.ROLLBACK).orElse(Outcome.UNKNOWN);
   }
 }

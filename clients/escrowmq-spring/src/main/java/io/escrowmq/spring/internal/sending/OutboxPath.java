@@ -11,8 +11,8 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.DatabaseLogin;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private volatile boolean closed;
 
   /** Tenants with equal places share a table, and therefore a relay. */
-  private record Place(String location, String login) {}
+  private record Place(String location, DatabaseLogin login) {}
 
   OutboxPath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
@@ -101,8 +101,11 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     try {
       return database
           .access()
-          .inTransaction(
-              connection -> table.sendIfServed(connection, message.outgoing(), this::isServed))
+          .inTransaction(connection -> {
+            DatabaseLogin login = DatabaseLogin.of(connection);
+            return table.sendIfServed(
+                connection, message.outgoing(), it -> isServed(new Place(it, login)));
+          })
           .orElseThrow(() ->
               new IllegalStateException(
                   message
@@ -118,14 +121,19 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   /** Looks for a new tenant on another thread, which, like a relay, has no current tenant. */
-  private boolean isServed(String location) {
-    if (!byLocation.containsKey(location)) {
-      BoundedWait.onNewThread("tenants", () -> search(location), LOCATE_WAIT_MS);
+  private boolean isServed(Place place) {
+    if (!isKnown(place)) {
+      BoundedWait.onNewThread("tenants", () -> search(place), LOCATE_WAIT_MS);
     }
-    return byLocation.containsKey(location);
+    return isKnown(place);
   }
 
-  private void search(String location) {
+  private boolean isKnown(Place place) {
+    return byLocation.getOrDefault(place.location(), List.of()).stream()
+        .anyMatch(served -> served.isReachedBy(place.login()));
+  }
+
+  private void search(Place place) {
     try {
       if (!locating.tryLock(LOCATE_WAIT_MS, TimeUnit.MILLISECONDS)) {
         return;
@@ -135,10 +143,10 @@ final class OutboxPath implements CommitPath, AutoCloseable {
       return;
     }
     try {
-      if (!byLocation.containsKey(location)) {
+      if (!isKnown(place)) {
         locate(false);
       }
-      if (!byLocation.containsKey(location)) {
+      if (!isKnown(place)) {
         // A known tenant may have moved to another server.
         locate(true);
       }
@@ -203,7 +211,8 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     tenants.forEach((name, tenant) -> {
       Place place = placeByTenant.get(name);
       if (place != null) {
-        tables.computeIfAbsent(place, unused -> new ServedTable(name, tenant.access().source()));
+        tables.computeIfAbsent(
+            place, unused -> new ServedTable(name, tenant.access().source(), place.login()));
       }
     });
     Map<String, List<ServedTable>> index = new HashMap<>();
@@ -219,7 +228,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
             name,
             tenant
                 .access()
-                .withAutoCommit(it -> new Place(table.location(it), DatabaseAccess.login(it))));
+                .withAutoCommit(it -> new Place(table.location(it), DatabaseLogin.read(it))));
       } else {
         placeByTenant.remove(name);
       }
@@ -256,12 +265,24 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final class ServedTable {
     private final String tenant;
     private final DataSource source;
+    private final String instance;
+    private final Set<String> users = ConcurrentHashMap.newKeySet();
     private volatile @Nullable OutboxRelay relay;
     private boolean stopped;
 
-    private ServedTable(String tenant, DataSource source) {
+    private ServedTable(String tenant, DataSource source, DatabaseLogin login) {
       this.tenant = tenant;
       this.source = source;
+      this.instance = login.instance();
+      users.add(login.user());
+    }
+
+    /** A proxy may select the server by user, so each user must have reached the relay's server. */
+    private boolean isReachedBy(DatabaseLogin login) {
+      if (instance.equals(login.instance())) {
+        users.add(login.user());
+      }
+      return users.contains(login.user());
     }
 
     private synchronized Optional<OutboxRelay> start() {

@@ -4,10 +4,12 @@ import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -157,6 +159,11 @@ public final class DatabaseAccess {
     return PooledConnections.withAutoCommit(target(source), action);
   }
 
+  /** Like {@link #withAutoCommit}, for an action on the journal. */
+  public <T> T withJournal(Sql.Mapper<JournalTable, T> action) throws SQLException {
+    return withAutoCommit(connection -> action.apply(new JournalTable(schema, connection)));
+  }
+
   private <T> T read(Action<T> query) throws SQLException {
     try (Connection connection = target(source).getConnection()) {
       PooledConnections.correctAutoCommit(connection);
@@ -192,7 +199,7 @@ public final class DatabaseAccess {
   public boolean canEnqueue() throws SQLException {
     String sql =
         "select 1 from pg_proc where proname = 'escrowmq_send' and pg_function_is_visible(oid)";
-    return inspect(connection -> isPostgres(connection) && returnsRow(connection, sql));
+    return inspect(it -> Dialect.of(it) == Dialect.POSTGRESQL && Sql.on(it).text(sql).isPresent());
   }
 
   /** Returns whether the table exists for each of the {@link #tenants}, and can be read. */
@@ -213,62 +220,11 @@ public final class DatabaseAccess {
   /** Returns whether the table exists, and has a row that meets an SQL condition. */
   public boolean hasRow(String table, String condition) throws SQLException {
     return read(connection ->
-        exists(connection, table)
-            && returnsRow(connection, "select 1 from " + qualified(table) + " where " + condition));
+        exists(connection, table) && new TableLocator(schema, table).hasRow(connection, condition));
   }
 
   /** Returns whether the table exists, and throws if the application may not read it. */
   public boolean exists(Connection connection, String table) throws SQLException {
-    if (isAbsentFromCatalog(connection, table)) {
-      return false;
-    }
-    try {
-      returnsRow(connection, "select 1 from " + qualified(table) + " where 1 = 0");
-      return true;
-    } catch (SQLException e) {
-      if (SqlErrors.isMissingTable(e)) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  /** Avoids a failed query, which PostgreSQL and MariaDB's driver would log. */
-  private boolean isAbsentFromCatalog(Connection connection, String table) throws SQLException {
-    if (isPostgres(connection)) {
-      return returnsRow(
-          connection, "select 1 where to_regclass('" + qualified(table) + "') is null");
-    }
-    String container = schema.name().map(name -> "'" + name + "'").orElse("database()");
-    return product(connection).matches("MySQL|MariaDB")
-        && !returnsRow(
-            connection,
-            "select 1 from information_schema.tables where table_schema = "
-                + container
-                + " and table_name = '"
-                + table
-                + "'");
-  }
-
-  /** Returns a connection's URL and user, by either of which a proxy may select the database. */
-  public static String login(Connection connection) throws SQLException {
-    return connection.getMetaData().getURL() + " " + connection.getMetaData().getUserName();
-  }
-
-  private static boolean returnsRow(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setMaxRows(1);
-      try (ResultSet rows = statement.executeQuery(sql)) {
-        return rows.next();
-      }
-    }
-  }
-
-  private static boolean isPostgres(Connection connection) throws SQLException {
-    return product(connection).startsWith("PostgreSQL");
-  }
-
-  private static String product(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseProductName();
+    return new TableLocator(schema, table).exists(connection);
   }
 }

@@ -12,6 +12,10 @@ import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +33,8 @@ class JournalsTest {
 
   private static final long NOW_MS = 1_800_000_000_000L;
   private static final long OLD_MS = NOW_MS - JournalCleaner.RETENTION.toMillis() - 1;
-  private static final ServerAddress CLUSTER = ServerAddress.of("b:9876, a:9876");
+  private static final String CLUSTER = ServerAddress.of("b:9876, a:9876").servers();
+  private static final DatabaseLogin LOGIN = new DatabaseLogin("", "bank:5432", "teller", "1");
   private static final String NAME = "0123456789ab";
 
   private final JournalKeys keys = new JournalKeys("bank", CLUSTER);
@@ -62,15 +67,16 @@ class JournalsTest {
         .access()
         .withAutoCommit(it ->
             new JournalDirectory(application.access())
-                .identify(new JournalTable(tenant.access(), it))
+                .identify(new JournalTable(TableSchema.DEFAULT, it))
                 .id());
   }
 
   @Test
   void theKeyFormatIsFixed() {
     assertThat(JournalKeys.hash(NAME, "bank.public", "")).isEqualTo("91d54b1e33d84daa");
-    assertThat(keys.next("91d54b1e33d84daa", NOW_MS))
+    assertThat(keys.next("91d54b1e33d84daa", "", LOGIN, NOW_MS))
         .startsWith("67f42db0-1a3185c5000-91d54b1e33d84daa-")
+        .endsWith("ffff4371aefdd3")
         .hasSize(Journal.MAX_CHARACTERS);
   }
 
@@ -78,7 +84,7 @@ class JournalsTest {
   void aMissingRowCountsOnlyInTheJournalThatTheKeyNames() throws SQLException {
     BusinessDatabase north = cloned("north");
     BusinessDatabase south = cloned("south");
-    String key = keys.next(id(south, south), NOW_MS);
+    String key = releasedKey(id(south, south));
 
     assertThat(new JournalDirectory(north.access()).outcome(key)).isEqualTo(Outcome.UNKNOWN);
     assertThat(new JournalDirectory(south.access()).outcome(key)).isEqualTo(Outcome.ROLLBACK);
@@ -99,12 +105,12 @@ class JournalsTest {
       application.create(ApplicationTable.OUTBOX);
       application.tenants().values().forEach(tenant -> row(tenant, "journal:" + NAME, "J"));
       String id = id(application, new BusinessDatabase(south));
-      String committed = row(new BusinessDatabase(south), keys.next(id, NOW_MS), "C");
+      String committed = row(new BusinessDatabase(south), keys.next(id, "", LOGIN, NOW_MS), "C");
       JournalDirectory journals = new JournalDirectory(application.access());
 
       assertThat(id(application, new BusinessDatabase(north))).isEqualTo(id);
       assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
-      assertThat(journals.outcome(keys.next(id, NOW_MS))).isEqualTo(Outcome.ROLLBACK);
+      assertThat(journals.outcome(releasedKey(id))).isEqualTo(Outcome.ROLLBACK);
 
       OutboxSettings settings =
           new OutboxSettings(
@@ -145,22 +151,24 @@ class JournalsTest {
         cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.access().source())));
     String id = id(application, south);
     JournalKeys stopped = new JournalKeys("bank", CLUSTER);
-    String undecided = stopped.next(id, OLD_MS);
+    String undecided = stopped.next(id, "", LOGIN, OLD_MS);
     List<String> kept =
         List.of(
             undecided,
-            stopped.next(id, NOW_MS),
-            new JournalKeys("bank", ServerAddress.of("other:9876")).next(id, OLD_MS),
-            new JournalKeys("shop", CLUSTER).next(id, OLD_MS),
+            stopped.next(id, "", LOGIN, NOW_MS),
+            new JournalKeys("bank", "other:9876").next(id, "", LOGIN, OLD_MS),
+            new JournalKeys("shop", CLUSTER).next(id, "", LOGIN, OLD_MS),
             NAME + ".1",
             "order-7",
             keys.boundAt(1) + "-plain");
     kept.forEach(key -> row(south, key, "C"));
-    row(south, stopped.next(id, OLD_MS), "R");
+    row(south, stopped.next(id, "", LOGIN, OLD_MS), "R");
     new JdbcTemplate(south.access().source())
         .batchUpdate(
             "insert into escrow_tx (tx_id, state) values (?, 'C')",
-            Stream.generate(() -> new Object[] {stopped.next(id, OLD_MS)}).limit(10_001).toList());
+            Stream.generate(() -> new Object[] {stopped.next(id, "", LOGIN, OLD_MS)})
+                .limit(10_001)
+                .toList());
 
     new JournalCleaner(
             new JournalDirectory(application.access()), keys, () -> Optional.of(Set.of(undecided)))
@@ -175,9 +183,10 @@ class JournalsTest {
     String id = id(database, database);
     JournalCleaner cleaner =
         new JournalCleaner(new JournalDirectory(database.access()), keys, Optional::empty);
-    String foreign = row(database, new JournalKeys("bank", CLUSTER).next(id, OLD_MS), "C");
-    String unconfirmed = row(database, keys.next(id, OLD_MS), "C");
-    String confirmed = row(database, keys.next(id, OLD_MS), "C");
+    String foreign =
+        row(database, new JournalKeys("bank", CLUSTER).next(id, "", LOGIN, OLD_MS), "C");
+    String unconfirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
+    String confirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
     cleaner.onHeld(unconfirmed);
     cleaner.onHeld(confirmed);
     cleaner.onFinished(confirmed);
@@ -186,5 +195,10 @@ class JournalsTest {
     cleaner.clean(NOW_MS);
 
     assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
+  }
+
+  /** Returns a key of release 1.0.0, which has no origin. */
+  private static String releasedKey(String id) {
+    return "67f42db0-1a3185c5000-" + id + "-0123456789abcdef0123456789";
   }
 }

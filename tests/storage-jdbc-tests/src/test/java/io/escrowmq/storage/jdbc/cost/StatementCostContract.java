@@ -3,7 +3,6 @@ package io.escrowmq.storage.jdbc.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.outbox.OutboxWorkload;
-import io.escrowmq.spring.internal.sending.InboxWorkload;
 import io.escrowmq.storage.jdbc.cost.CostRun.Condition;
 import java.io.IOException;
 import java.nio.file.Files;

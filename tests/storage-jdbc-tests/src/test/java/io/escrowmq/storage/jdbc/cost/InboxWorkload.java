@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.storage.jdbc.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,13 +8,11 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.InboxRow;
 import io.escrowmq.inbox.PostgresFence;
 import io.escrowmq.journal.Journal;
-import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.storage.jdbc.cost.CostRun;
-import io.escrowmq.storage.jdbc.cost.NumberTable;
-import io.escrowmq.storage.jdbc.cost.Workload;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -39,9 +37,7 @@ public final class InboxWorkload implements Workload {
 
   @Override
   public List<String> sources() {
-    return List.of(
-        "clients/escrowmq-inbox/src/main/java",
-        "clients/escrowmq-spring/src/main/java/io/escrowmq/spring/internal/sending/JournalTable.java");
+    return List.of("clients/escrowmq-inbox/src/main/java");
   }
 
   @Override
@@ -51,9 +47,13 @@ public final class InboxWorkload implements Workload {
         "MySQL only",
         "InboxWriter: select cast(",
         "Oracle only",
-        "Journal: select ?, ? from dual",
+        "JournalTable: select ?, 'R' from dual",
         "MySQL only",
         "JournalTable: select ?, 'C' from dual",
+        "MySQL only",
+        "DatabaseLogin: select concat_ws",
+        "MySQL only",
+        "TableLocator: select 1 from information_schema",
         "MySQL only",
         "PostgresFence: insert into",
         "measured, but recorded as two statements");
@@ -80,7 +80,7 @@ public final class InboxWorkload implements Workload {
       run.allowGrowth(
           "journal", "min(tx_id) from escrow_tx where state", "no library calls isEmpty");
       run.measure("journal", () -> journal(connection, source));
-      run.measure("starter's journal", () -> startersJournal(run, connection, source));
+      run.measure("starter's journal", () -> startersJournal(run, connection));
       run.measure(
           "clean recent rows",
           () -> assertThat(inbox.clean(source, "g0", DAY, DAY.plus(DAY))).isZero());
@@ -153,10 +153,12 @@ public final class InboxWorkload implements Workload {
     journal.forget(source, List.of("committed"));
   }
 
-  private static void startersJournal(CostRun run, Connection connection, DataSource source)
-      throws SQLException {
-    JournalTable table = new JournalTable(new BusinessDatabase(source).access(), connection);
-    String name = table.addName();
+  private static void startersJournal(CostRun run, Connection connection) throws SQLException {
+    JournalTable table = new JournalTable(TableSchema.DEFAULT, connection);
+    assertThat(new TableLocator(TableSchema.DEFAULT, JournalTable.NAME).exists(connection))
+        .isTrue();
+    assertThat(table.login().instance()).isNotEmpty();
+    String name = table.name();
     assertThat(table.names()).contains(name);
     table.insert("key", table.location());
     assertThat(table.existing(List.of("key", "other"))).containsExactly("key");

@@ -1,0 +1,118 @@
+package io.escrowmq.tables.internal;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Creates and reads the transaction keys of one producer group. A key is {@code
+ * GROUP-TIME-JOURNAL-UNIQUE} in hexadecimal digits; see {@code docs/formats/journal.md}. The keys
+ * of a group sort by age, so the cleaner needs no index besides the primary key. Thread-safe.
+ */
+public final class JournalKeys {
+
+  private static final Pattern KEY =
+      Pattern.compile(
+          "[0-9a-f]{8}-[0-9a-f]{11}-([0-9a-f]{16})-([0-9a-f]{6})[0-9a-f]{6}([0-9a-f]{14})");
+
+  /** Begins the origin in a key. Release 1.0.0 has random digits in that place. */
+  private static final String ORIGIN_MARK = "ffff";
+
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final String prefix;
+  private final String instance = JournalRandomness.name().substring(0, 6);
+  private final AtomicLong counter =
+      new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
+
+  /**
+   * The prefix covers the servers, because only the cluster that holds a transaction can tell the
+   * cleaner that its row is obsolete. One group uses two clusters during a migration.
+   */
+  public JournalKeys(String group, String cluster) {
+    String servers = Stream.of(cluster.split(";", -1)).sorted().collect(Collectors.joining(";"));
+    this.prefix = hash(group, servers).substring(0, 8) + "-";
+  }
+
+  /** Returns the beginning of all keys of the group. */
+  public String prefix() {
+    return prefix;
+  }
+
+  /** Returns a text that sorts after the group's keys from before the given time. */
+  public String boundAt(long timeMs) {
+    return prefix + HEX.toHexDigits(timeMs, 11);
+  }
+
+  /** Returns a key for the row that a login writes into the journal at a location. */
+  public String next(String journalId, String location, DatabaseLogin login, long timeMs) {
+    String unique = instance + HEX.toHexDigits(counter.incrementAndGet(), 6);
+    String origin =
+        ORIGIN_MARK + digest(location, login.route()) + digest(location, login.instance());
+    return boundAt(timeMs) + "-" + journalId + "-" + unique + origin;
+  }
+
+  /**
+   * Returns whether the table is known to be the one to which the key's transaction has written.
+   * Only then does a missing row mean a rollback.
+   *
+   * @param ids the table's ids, which decide for a key without an origin
+   */
+  public static boolean belongsTo(String key, JournalTable table, Set<String> ids)
+      throws SQLException {
+    Matcher parts = KEY.matcher(key);
+    if (!parts.matches() || !parts.group(3).startsWith(ORIGIN_MARK)) {
+      return journalId(key).filter(ids::contains).isPresent();
+    }
+    String location = table.location();
+    return parts.group(3).startsWith(ORIGIN_MARK + digest(location, table.login().route()))
+        || parts.group(3).endsWith(digest(location, table.login().instance()));
+  }
+
+  private static String digest(String location, String server) {
+    return hash(location, server).substring(0, 5);
+  }
+
+  /** Returns whether the key belongs to the group, and was created before the given time. */
+  public boolean isOlder(String key, long timeMs) {
+    return key.startsWith(prefix)
+        && key.compareTo(boundAt(timeMs)) < 0
+        && KEY.matcher(key).matches();
+  }
+
+  /** Returns whether this object has created the key. */
+  public boolean isOwn(String key) {
+    Matcher parts = KEY.matcher(key);
+    return parts.matches() && parts.group(2).equals(instance);
+  }
+
+  /** Returns the id of the journal that a key names; empty for a key of another format. */
+  public static Optional<String> journalId(String key) {
+    Matcher parts = KEY.matcher(key);
+    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+  }
+
+  /** Returns a journal's id. The URL is empty for an application without tenants. */
+  public static String idOf(String name, String location, String url) {
+    return hash(name, location, url.replaceFirst("[?;].*", ""));
+  }
+
+  /** Returns the first 16 hexadecimal digits of the SHA-256 of the lines. */
+  public static String hash(String... lines) {
+    try {
+      byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+      return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 8);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

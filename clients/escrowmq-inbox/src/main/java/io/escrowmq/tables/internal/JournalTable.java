@@ -1,0 +1,229 @@
+package io.escrowmq.tables.internal;
+
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.TableSchema;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The statements on the table {@code escrow_tx} that one connection reaches. {@code Journal}
+ * describes the rows. Not thread-safe.
+ */
+public final class JournalTable {
+
+  public static final String NAME = "escrow_tx";
+
+  /** The SQL condition for the rows of transactions. */
+  public static final String IS_TRANSACTION = "state <> 'J'";
+
+  private static final int STATEMENT_SECONDS = 3;
+  private static final String NAME_ROW = "journal:";
+  private static final int MAX_KEYS_PER_STATEMENT = 500;
+
+  private final Connection connection;
+  private final String table;
+  private final String insert;
+  private final Dialect dialect;
+  private final TableLocator locator;
+
+  /** Has no timeout, because setting one costs as much as writing a row. */
+  private final Sql sql;
+
+  /** For check-backs, which must not wait long for a transaction. */
+  private final Sql timed;
+
+  /** The result of {@link #insert}. */
+  public enum Insertion {
+    WRITTEN,
+    /** Written in a serializable transaction of PostgreSQL; see {@link #existingByInsert}. */
+    WRITTEN_SERIALIZABLE,
+    /** Nothing was written, because the connection reaches another table. */
+    OTHER_LOCATION
+  }
+
+  public JournalTable(TableSchema schema, Connection connection) throws SQLException {
+    this.connection = connection;
+    this.table = schema.qualify(NAME);
+    this.insert = "insert into " + table + " (tx_id, state) ";
+    this.dialect = Dialect.of(connection);
+    this.locator = new TableLocator(schema, NAME);
+    this.sql = Sql.on(connection);
+    this.timed = new Sql(connection, STATEMENT_SECONDS);
+  }
+
+  public DatabaseLogin login() throws SQLException {
+    return DatabaseLogin.of(connection);
+  }
+
+  /** Returns the database and schema of the table. */
+  public String location() throws SQLException {
+    return locator.location(connection);
+  }
+
+  /** Returns the journal's names in ascending order; see {@code Journal.name}. */
+  public List<String> names() throws SQLException {
+    String query =
+        "select tx_id from "
+            + table
+            + " where tx_id > 'journal' and tx_id < 'journam' and state = 'J'";
+    return timed.texts(query).stream()
+        .map(row -> row.substring(NAME_ROW.length()))
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the journal's first name, and creates one if necessary. */
+  public String name() throws SQLException {
+    List<String> names = names();
+    if (!names.isEmpty()) {
+      return names.get(0);
+    }
+    String name = JournalRandomness.name();
+    timed.update(insert + "values (?, 'J')", NAME_ROW + name);
+    return name;
+  }
+
+  /** Writes the row {@code 'C'}, and returns false if the key has a row. */
+  public boolean tryInsert(String key) throws SQLException {
+    // On PostgreSQL, a savepoint would need a round trip, and cost as much as writing the row.
+    return dialect == Dialect.POSTGRESQL
+        ? sql.update(insert + "values (?, 'C') on conflict do nothing", key) > 0
+        : dialect.tryInsert(connection, insert + "values (?, 'C')", key);
+  }
+
+  /** Writes the row {@code 'C'} in one round trip, if the table has the expected location. */
+  public Insertion insert(String key, String location) throws SQLException {
+    String actual = locator.locationSql(dialect);
+    if (dialect == Dialect.POSTGRESQL) {
+      String row =
+          "select ?, 'C' where "
+              + actual
+              + " = ? returning current_setting('transaction_isolation')";
+      return sql.text(insert + row, key, location)
+          .map(it -> it.equals("serializable") ? Insertion.WRITTEN_SERIALIZABLE : Insertion.WRITTEN)
+          .orElse(Insertion.OTHER_LOCATION);
+    }
+    String row = "select ?, 'C' from dual where cast(" + actual + " as binary) = ?";
+    boolean written =
+        dialect == Dialect.MYSQL
+            ? sql.update(insert + row, key, location) > 0
+            : location().equals(location) && sql.update(insert + "values (?, 'C')", key) > 0;
+    return written ? Insertion.WRITTEN : Insertion.OTHER_LOCATION;
+  }
+
+  /** Returns the keys for which the connection sees a row {@code 'C'}. */
+  public Set<String> existing(List<String> keys) throws SQLException {
+    Set<String> found = new HashSet<>();
+    for (List<String> part : Sql.parts(keys, MAX_KEYS_PER_STATEMENT)) {
+      String query = "select tx_id from " + table + " where state = 'C' and tx_id in (";
+      found.addAll(sql.texts(query + Sql.repeat("?", part) + ")", part.toArray()));
+    }
+    return found;
+  }
+
+  /**
+   * Like {@link #existing}, for the own rows of a serializable transaction of PostgreSQL. There, a
+   * query would take a predicate lock on the index page into which all senders insert, and cause
+   * serialization failures. This method instead inserts a row {@code 'R'} for each missing key.
+   */
+  public Set<String> existingByInsert(List<String> keys) throws SQLException {
+    Set<String> found = new HashSet<>(keys);
+    for (List<String> part : Sql.parts(keys, MAX_KEYS_PER_STATEMENT)) {
+      String rows = "values " + Sql.repeat("(?, 'R')", part);
+      sql.texts(insert + rows + " on conflict do nothing returning tx_id", part.toArray())
+          .forEach(found::remove);
+    }
+    return found;
+  }
+
+  /** Returns the first keys between two exclusive bounds. */
+  public List<String> keysBetween(String after, String before, int limit) throws SQLException {
+    String query = "select tx_id from " + table + " where tx_id > ? and tx_id < ? order by tx_id";
+    return sql.texts(query + dialect.limit(limit), after, before);
+  }
+
+  public int delete(List<String> keys) throws SQLException {
+    int deleted = 0;
+    for (List<String> part : Sql.parts(keys, MAX_KEYS_PER_STATEMENT)) {
+      String delete = "delete from " + table + " where tx_id in (" + Sql.repeat("?", part) + ")";
+      deleted += sql.update(delete, part.toArray());
+    }
+    return deleted;
+  }
+
+  /** Deletes at read committed, in which MySQL takes no gap locks that would block senders. */
+  public int deleteObsolete(List<String> keys) throws SQLException {
+    return PooledConnections.withReadCommitted(connection, same -> delete(keys));
+  }
+
+  /** Returns whether the starter may have written the key's row into another journal. */
+  public boolean mayBeForeign(String key) throws SQLException {
+    Set<String> ids = new HashSet<>();
+    for (String name : names()) {
+      ids.add(JournalKeys.idOf(name, location(), ""));
+      ids.add(JournalKeys.idOf(name, location(), login().url()));
+    }
+    return !JournalKeys.belongsTo(key, this, ids);
+  }
+
+  public boolean isEmpty() throws SQLException {
+    return timed.text("select min(tx_id) from " + table + " where state <> 'J'").isEmpty();
+  }
+
+  /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */
+  public Optional<Boolean> read(String key) throws SQLException {
+    return timed.text("select state from " + table + " where tx_id = ?", key).map("C"::equals);
+  }
+
+  /** Implements {@code Journal.hasCommitted}. The connection must have no open transaction. */
+  public Optional<Boolean> settle(String key) throws SQLException {
+    try {
+      // Under repeatable read, MariaDB deadlocks here, and the select does not see the row that the
+      // insert waited for.
+      return PooledConnections.withReadCommitted(connection, same -> rollBackOrRead(key));
+    } catch (SQLException e) {
+      if (isBusy(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private Optional<Boolean> rollBackOrRead(String key) throws SQLException {
+    // MySQL and MariaDB let a privileged user write to a former primary, which may lack the row
+    // 'C'. No user bypasses innodb_read_only, which a compatible product may not have.
+    String row =
+        dialect == Dialect.MYSQL
+            ? "select ?, 'R' from dual where concat(@@global.read_only) in ('0', 'OFF')"
+            : "values (?, 'R')";
+    try {
+      if (timed.update(insert + row, key) == 0) {
+        throw SqlErrors.readOnly();
+      }
+      return Optional.of(false);
+    } catch (SQLException e) {
+      if (!SqlErrors.isConstraintViolation(e)) {
+        throw e;
+      }
+      return read(key);
+    }
+  }
+
+  /** Whether the failure is due to a transaction in flight, a deadlock or a statement timeout. */
+  public static boolean isBusy(SQLException e) {
+    String state = String.valueOf(e.getSQLState());
+    return e instanceof SQLTimeoutException
+        || state.startsWith("40") // serialization failure, deadlock
+        || state.equals("57014") // PostgreSQL, H2: canceled by the statement timeout
+        || state.equals("55P03") // PostgreSQL: lock not available
+        || state.equals("HYT00") // H2: lock timeout
+        || state.equals("70100") // MariaDB: interrupted by the statement timeout
+        || e.getErrorCode() == 1205; // MariaDB: lock wait timeout
+  }
+}

@@ -1,0 +1,95 @@
+package io.escrowmq.tables.internal;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs prepared statements on a connection that the caller owns.
+ *
+ * @param timeoutSeconds the limit for each statement; 0 leaves it to the connection
+ */
+public record Sql(Connection connection, int timeoutSeconds) {
+
+  /** Converts a JDBC object, such as the current row of a result. */
+  @FunctionalInterface
+  public interface Mapper<A, R> {
+    R apply(A argument) throws SQLException;
+  }
+
+  public static Sql on(Connection connection) {
+    return new Sql(connection, 0);
+  }
+
+  public int update(String sql, @Nullable Object... values) throws SQLException {
+    return run(sql, PreparedStatement::executeUpdate, values);
+  }
+
+  public <T> List<T> query(String sql, Mapper<ResultSet, T> mapper, @Nullable Object... values)
+      throws SQLException {
+    return run(sql, statement -> rows(statement.executeQuery(), mapper), values);
+  }
+
+  /** Returns the first column of all rows, which must not be null. */
+  public List<String> texts(String sql, @Nullable Object... values) throws SQLException {
+    return query(sql, row -> row.getString(1), values);
+  }
+
+  /** Returns the first value of the first column that is not null. */
+  public Optional<String> text(String sql, @Nullable Object... values) throws SQLException {
+    return texts(sql, values).stream().filter(Objects::nonNull).findFirst();
+  }
+
+  /** Prepares a statement for the given execution. A null value is bound as text. */
+  public <T> T run(String sql, Mapper<PreparedStatement, T> execution, @Nullable Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      if (timeoutSeconds > 0) {
+        statement.setQueryTimeout(timeoutSeconds);
+      }
+      for (int i = 0; i < values.length; i++) {
+        if (values[i] == null || values[i] instanceof String) {
+          statement.setString(i + 1, (String) values[i]);
+        } else if (values[i] instanceof byte[] bytes) {
+          statement.setBytes(i + 1, bytes);
+        } else {
+          statement.setObject(i + 1, values[i]);
+        }
+      }
+      return execution.apply(statement);
+    }
+  }
+
+  /** Reads and closes a result. */
+  public static <T> List<T> rows(ResultSet result, Mapper<ResultSet, T> mapper)
+      throws SQLException {
+    try (result) {
+      List<T> rows = new ArrayList<>();
+      while (result.next()) {
+        rows.add(mapper.apply(result));
+      }
+      return rows;
+    }
+  }
+
+  /** Returns the text once for each item, separated by commas. */
+  public static String repeat(String text, List<?> items) {
+    return String.join(", ", Collections.nCopies(items.size(), text));
+  }
+
+  /** Splits items into the parts for one statement each. */
+  public static <T> List<List<T>> parts(List<T> items, int maxSize) {
+    List<List<T>> parts = new ArrayList<>();
+    for (int from = 0; from < items.size(); from += maxSize) {
+      parts.add(items.subList(from, Math.min(from + maxSize, items.size())));
+    }
+    return parts;
+  }
+}
