@@ -1,5 +1,7 @@
 package io.escrowmq.programs;
 
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Transient;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
@@ -18,11 +20,18 @@ class Booking {
   /** The version of the locked ledger, which increases in commit order. */
   int version;
 
+  @Transient Runnable onFlush = () -> {};
+
   protected Booking() {}
 
   Booking(String id, String account, int version) {
     this.id = id;
     this.account = account;
     this.version = version;
+  }
+
+  @PostPersist
+  void flushed() {
+    onFlush.run();
   }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * A node of a random program.
  *
- * @param choice a non-negative number that selects the tenant, ledger or ordering key
+ * @param choice a non-negative number that selects the tenant, ledger, ordering key or variant
  */
 record Program(Kind kind, int choice, List<Program> body) {
 
@@ -19,6 +19,12 @@ record Program(Kind kind, int choice, List<Program> body) {
   enum Kind {
     /** Locks a ledger, sends a message, and writes its business row. */
     BOOK(40, false),
+    /** Writes a business row, and catches the failure of its send; with JPA, maybe in the flush. */
+    BOOK_WITH_FAILED_SEND(3, false),
+    /** Catches an error that ends the transaction between a message and its business row. */
+    BOOK_AROUND_DEADLOCK(2, false),
+    /** Books, and sends a notice with the same ordering key when the transaction has ended. */
+    BOOK_WITH_NOTICE(12, false),
     THROW(3, false),
     SET_ROLLBACK_ONLY(1, false),
     CAUGHT_SQL_ERROR(2, false),
@@ -71,7 +77,7 @@ record Program(Kind kind, int choice, List<Program> body) {
         body.add(random(random, next, depth + 1));
       }
     }
-    return new Program(kind, random.nextInt(8), body);
+    return new Program(kind, random.nextInt(1_000), body);
   }
 
   @Override

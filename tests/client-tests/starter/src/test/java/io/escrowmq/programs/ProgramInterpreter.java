@@ -1,5 +1,9 @@
 package io.escrowmq.programs;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.escrowmq.spring.FailingSend;
+import io.escrowmq.spring.Outbox;
+import java.util.Set;
 import io.escrowmq.spring.EscrowTemplate;
 import jakarta.persistence.EntityManager;
 import java.sql.Connection;
@@ -30,6 +34,9 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 final class ProgramInterpreter {
 
+  /** The text of a notice is this prefix and the id of its booking. */
+  static final String NOTICE = "notice of ";
+
   static final int TENANTS = 2;
   static final int WORKERS = 4;
 
@@ -38,6 +45,8 @@ final class ProgramInterpreter {
 
   private static final Logger log = LoggerFactory.getLogger(ProgramInterpreter.class);
 
+  private final TenantApplication application;
+  private final Set<String> notices;
   private final String topic;
   private final int worker;
   private final DatabaseFaults faults;
@@ -51,7 +60,10 @@ final class ProgramInterpreter {
   /** The transaction in which a statement runs. */
   private record Scope(int depth, TransactionStatus status) {}
 
-  ProgramInterpreter(TenantApplication application, String topic, int worker) {
+  /** Creates an interpreter that adds a booking's id to the set when its notice's send returns. */
+  ProgramInterpreter(TenantApplication application, String topic, int worker, Set<String> notices) {
+    this.application = application;
+    this.notices = notices;
     this.topic = topic;
     this.worker = worker;
     this.faults = application.faults();
@@ -77,9 +89,12 @@ final class ProgramInterpreter {
   private void execute(Program statement, Scope scope) {
     switch (statement.kind()) {
       case BOOK -> book(statement.choice(), scope);
+      case BOOK_WITH_FAILED_SEND -> bookWithFailedSend(statement.choice(), scope);
+      case BOOK_AROUND_DEADLOCK -> bookAroundDeadlock(statement.choice(), scope);
+      case BOOK_WITH_NOTICE -> bookWithNotice(statement.choice(), scope);
       case THROW -> fail();
       case SET_ROLLBACK_ONLY -> scope.status().setRollbackOnly();
-      case CAUGHT_SQL_ERROR -> catching(() -> sql.update("insert into ledger values (null, 0)"));
+      case CAUGHT_SQL_ERROR -> catchSqlError();
       case SILENT_ROLLBACK -> rollBack(Optional.empty());
       case LOSE_COMMIT_REQUEST -> breakAtCommit(false);
       case LOSE_COMMIT_ANSWER -> breakAtCommit(true);
@@ -99,18 +114,88 @@ final class ProgramInterpreter {
   }
 
   /** Sends before it writes the row, so that a refused send leaves neither message nor row. */
-  private void book(int choice, Scope scope) {
+  private Booking book(int choice, Scope scope) {
+    Booking booking = lock(choice, scope);
+    send(booking, "");
+    write(booking);
+    return booking;
+  }
+
+  private void bookWithFailedSend(int choice, Scope scope) {
+    FailingSend stage = FailingSend.values()[choice % FailingSend.values().length];
+    Runnable send = () -> assertThatThrownBy(() -> stage.call(application.bean(Outbox.class), topic));
+    Booking booking = lock(choice, scope);
+    if (entities.isPresent() && choice % 2 == 0) {
+      booking.onFlush = send;
+    } else {
+      send.run();
+    }
+    write(booking);
+  }
+
+  private void bookAroundDeadlock(int choice, Scope scope) {
+    Booking booking = lock(choice, scope);
+    List<Runnable> halves = List.of(() -> send(booking, ""), () -> write(booking));
+    halves.get(choice % 2).run();
+      if (onConnection(it -> it.getMetaData().getURL()).contains("postgresql")) {
+        catchSqlError();
+      } else {
+        rollBack(Optional.empty());
+    }
+    halves.get(1 - choice % 2).run();
+  }
+
+  private void catchSqlError() {
+    catching(() -> sql.update("insert into ledger values (null, 0)"));
+  }
+
+  private void bookWithNotice(int choice, Scope scope) {
+    Booking booking = book(choice, scope);
+    Runnable send =
+        () -> {
+          send(booking, NOTICE);
+          if (!faults.crashed().isDone()) {
+            notices.add(booking.id);
+          }
+        };
+    // Like a @Transactional method, the template joins the transaction that has ended.
+    Runnable action =
+        choice % 5 < 2
+            ? send
+            : () -> new TransactionTemplate(manager).executeWithoutResult(status -> send.run());
+    switch (choice % 3) {
+      case 0 -> application.publish(new TenantApplication.Committed(action));
+      case 1 -> application.publish(new TenantApplication.Completed(action));
+      default ->
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  action.run();
+                }
+              });
+    }
+  }
+
+  private Booking lock(int choice, Scope scope) {
     String id = name + "/" + sent.size();
     sent.add(id);
-    int ledger = scope.depth() * (WORKERS + 1) + (choice < 6 ? WORKERS : worker);
+    int ledger = scope.depth() * (WORKERS + 1) + (choice % 8 < 6 ? WORKERS : worker);
     sql.update("update ledger set version = version + 1 where id = ?", ledger);
     int version =
         sql.queryForObject("select version from ledger where id = ?", Integer.class, ledger);
     String account = TenantApplication.TENANT.get() + "-" + ledger + "-" + choice % 2;
-    messages.to(topic).orderingKey(account).send(id);
+    return new Booking(id, account, version);
+  }
+
+  private void send(Booking booking, String prefix) {
+    messages.to(topic).orderingKey(booking.account).send(prefix + booking.id);
+  }
+
+  private void write(Booking row) {
     entities.ifPresentOrElse(
-        it -> it.persist(new Booking(id, account, version)),
-        () -> sql.update("insert into booking values (?, ?, ?)", id, account, version));
+        it -> it.persist(row),
+        () -> sql.update("insert into booking values (?, ?, ?)", row.id, row.account, row.version));
   }
 
   private void newTransaction(Program statement, int depth) {
@@ -197,7 +282,7 @@ final class ProgramInterpreter {
 
     @Override
     public int getOrder() {
-      return statement.choice() < 4 ? HIGHEST_PRECEDENCE : LOWEST_PRECEDENCE;
+      return statement.choice() % 8 < 4 ? HIGHEST_PRECEDENCE : LOWEST_PRECEDENCE;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.escrowmq.programs;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static io.escrowmq.programs.ProgramInterpreter.NOTICE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +41,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * In every mode, the delivered messages equal the committed business rows, in commit order for each
- * ordering key. A JDBC and a JPA instance run random {@link Program}s concurrently, and crash
+ * ordering key, and a send that returns in a callback is delivered. Successive instances vary auto-commit and lazy connections. A JDBC and a JPA instance run random {@link Program}s concurrently, and crash
  * repeatedly. The seed determines the programs and the crash points, but not the interleaving of
  * the threads. {@code -Descrowmq.rounds} sets the number of crashes of each instance.
  */
@@ -48,7 +50,7 @@ final class RandomProgramsIT {
 
   private static final long SEED = Long.getLong("escrowmq.seed", 1);
   private static final int CRASHES =
-      Integer.getInteger("escrowmq.rounds", Boolean.getBoolean("escrowmq.campaign") ? 50 : 2);
+      Integer.getInteger("escrowmq.rounds", Boolean.getBoolean("escrowmq.campaign") ? 50 : 3);
   private static final int PROGRAMS_WITHOUT_CRASH = 25;
   private static final int MAX_COMMIT_EVENTS = 120;
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -57,6 +59,9 @@ final class RandomProgramsIT {
 
   /** The program of each attempted booking, by booking id. */
   private final Map<String, Program> attempts = new ConcurrentHashMap<>();
+
+  /** The bookings whose notice was sent without an exception. */
+  private final Set<String> notices = ConcurrentHashMap.newKeySet();
 
   private final Queue<String> delivered = new ConcurrentLinkedQueue<>();
   private final Queue<TenantApplication> instances = new ConcurrentLinkedQueue<>();
@@ -144,7 +149,10 @@ final class RandomProgramsIT {
       TenantApplication survivor = runInstances(settings, false);
       jpa.join();
       awaitDeliveries(name, survivor);
-      verify(name, urls);
+      assertAll(
+          () -> verify(name, urls),
+          this::verifyNoticesArriveOnce,
+          () -> verifyNoticesFollowBookings(mode));
     } finally {
       instances.forEach(TenantApplication::close);
     }
@@ -154,11 +162,11 @@ final class RandomProgramsIT {
   private TenantApplication runInstances(TenantApplication.Settings settings, boolean jpa) {
     Random random = new Random(2 * SEED + (jpa ? 1 : 0));
     for (int round = 0; ; round++) {
-      TenantApplication instance = new TenantApplication(settings, jpa, round % 2 == 0);
+      TenantApplication instance = new TenantApplication(settings, jpa, round % 2 == 0, round % 4 >= 2);
       instances.add(instance);
       List<ProgramInterpreter> interpreters =
           IntStream.of(0, 1)
-              .mapToObj(it -> new ProgramInterpreter(instance, settings.name(), jpa ? it + 2 : it))
+              .mapToObj(it -> new ProgramInterpreter(instance, settings.name(), jpa ? it + 2 : it, notices))
               .toList();
       boolean crashes = round < CRASHES;
       if (crashes) {
@@ -204,7 +212,7 @@ final class RandomProgramsIT {
         .untilAsserted(() ->
             assertThat(server.get("/api/v1/transactions?group=" + name))
                 .contains("\"transactions\":[]"));
-    ProgramInterpreter interpreter = new ProgramInterpreter(survivor, name, 0);
+    ProgramInterpreter interpreter = new ProgramInterpreter(survivor, name, 0, notices);
     List<String> markers = new ArrayList<>();
     for (int tenant = 0; tenant < ProgramInterpreter.TENANTS; tenant++) {
       markers.addAll(runProgram(interpreter, "marker" + tenant, Program.booking(tenant)));
@@ -230,11 +238,12 @@ final class RandomProgramsIT {
             assertThat(missing(accounts.keySet(), Set.copyOf(delivered)))
                 .as("rows without a message")
                 .isEmpty());
-    assertThat(missing(Set.copyOf(delivered), accounts.keySet()))
+    List<String> bookings = delivered.stream().filter(it -> !it.startsWith(NOTICE)).toList();
+    assertThat(missing(Set.copyOf(bookings), accounts.keySet()))
         .as("messages without a row")
         .isEmpty();
     Map<String, List<String>> received =
-        delivered.stream().collect(Collectors.groupingBy(accounts::get));
+        bookings.stream().collect(Collectors.groupingBy(accounts::get));
     accounts.keySet().stream()
         .collect(Collectors.groupingBy(accounts::get))
         .forEach((account, ids) ->
@@ -246,6 +255,26 @@ final class RandomProgramsIT {
       assertThat(accounts.keySet().stream().filter(id -> id.startsWith(access)).count())
           .as("committed bookings with " + access)
           .isStrictlyBetween(attempted / 3, attempted);
+    }
+  }
+
+  private void verifyNoticesArriveOnce() {
+    List<String> arrived =
+        delivered.stream()
+            .filter(it -> it.startsWith(NOTICE))
+            .map(it -> it.substring(NOTICE.length()))
+            .toList();
+    assertThat(missing(notices, Set.copyOf(arrived))).as("notices that vanished").isEmpty();
+    assertThat(arrived).isNotEmpty().doesNotHaveDuplicates();
+  }
+
+  private void verifyNoticesFollowBookings(String mode) {
+    if (mode.equals("outbox")) {
+      List<String> all = List.copyOf(delivered);
+      assertThat(notices)
+          .filteredOn(id -> all.contains(NOTICE + id) && all.indexOf(NOTICE + id) < all.indexOf(id))
+          .as("notices that overtook their booking")
+          .isEmpty();
     }
   }
 

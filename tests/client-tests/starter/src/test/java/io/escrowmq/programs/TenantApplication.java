@@ -1,5 +1,9 @@
 package io.escrowmq.programs;
 
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -38,7 +42,23 @@ final class TenantApplication implements AutoCloseable {
    */
   record Settings(String name, String server, String mode, List<String> tenantUrls) {}
 
-  TenantApplication(Settings settings, boolean jpa, boolean autoCommit) {
+  record Committed(Runnable action) {}
+
+  record Completed(Runnable action) {}
+
+  static final class EventListeners {
+    @TransactionalEventListener
+    void onCommit(Committed event) {
+      event.action().run();
+    }
+
+    @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
+    void onCompletion(Completed event) {
+      event.action().run();
+    }
+  }
+
+  TenantApplication(Settings settings, boolean jpa, boolean autoCommit, boolean lazy) {
     Map<String, DataSource> tenants = new TreeMap<>();
     for (String url : settings.tenantUrls()) {
       HikariDataSource pool = new HikariDataSource();
@@ -49,7 +69,9 @@ final class TenantApplication implements AutoCloseable {
       tenants.put("tenant" + pools.size(), faults.wrap(pool));
       pools.add(pool);
     }
-    context.registerBean(DataSource.class, () -> routing(tenants));
+    context.registerBean(DataSource.class, () -> lazy ? new LazyConnectionDataSourceProxy(routing(tenants)) : routing(tenants));
+    context.registerBean(TransactionalEventListenerFactory.class);
+    context.registerBean(EventListeners.class);
     context.registerBean(EscrowTenants.class, () -> EscrowTenants.of(tenants));
     if (jpa) {
       context.registerBean(
@@ -81,6 +103,7 @@ final class TenantApplication implements AutoCloseable {
         };
     routing.setTargetDataSources(new HashMap<>(tenants));
     routing.setDefaultTargetDataSource(tenants.get("tenant0"));
+    routing.afterPropertiesSet();
     return routing;
   }
 
@@ -94,6 +117,10 @@ final class TenantApplication implements AutoCloseable {
 
   <T> T bean(Class<T> type) {
     return context.getBean(type);
+  }
+
+  void publish(Object event) {
+    context.publishEvent(event);
   }
 
   DatabaseFaults faults() {
