@@ -6,18 +6,22 @@ import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.SentPayload;
+import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Sends messages. Within a transaction, a message is part of the transaction: it becomes visible if
- * and only if the transaction commits, even if a process crashes in between. Outside a transaction,
- * a send returns once the message is stored. Thread-safe.
+ * and only if the transaction commits, even if a process crashes in between. A send that throws
+ * fails its transaction, even if the exception is caught. Without a transaction, {@link
+ * OutboxSettings.WithoutTransaction} applies. Thread-safe.
  *
  * <pre>{@code
  * @Transactional
@@ -92,35 +96,24 @@ public class EscrowTemplate {
     return new OutgoingMessage(this, topic);
   }
 
-  void send(MessageDraft message) {
-    observations.sending(
-        message,
-        outbox.group(),
-        observed -> {
-          outbox.send(observed);
-          return observed;
-        });
+  /** Runs a whole public call, so that any failure also fails the current transaction. */
+  static <T> T guarded(Supplier<T> call) {
+    return FailedSendVeto.guard(call, SendFailedException::new);
   }
 
-  SendReceipt sendForReceipt(MessageDraft message) {
-    return observations.sending(message, outbox.group(), outbox::sendForReceipt);
+  <T> T observe(MessageDraft message, BiFunction<Outbox, MessageDraft, T> send) {
+    return observations.sending(message, outbox.group(), it -> send.apply(outbox, it));
   }
 
-  CompletableFuture<SendReceipt> sendAsync(MessageDraft message) {
-    return observations.sendingAsync(message, outbox.group(), outbox::sendAsync);
+  CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt) {
+    return observations.sendingAsync(
+        message, outbox.group(), it -> outbox.sendAsync(it, forReceipt));
   }
 
   Object request(MessageDraft message, PayloadType answer, Duration timeout) {
-    return payload(replyTo(message, timeout), answer);
-  }
-
-  private GenericMessage<byte[]> replyTo(MessageDraft request, Duration timeout) {
-    IncomingMessage answer =
-        new IncomingMessage(
-            new MessageContent(
-                observations.sending(
-                    request, outbox.group(), observed -> outbox.request(observed, timeout))));
-    return new GenericMessage<>(answer.body(), answer.content().properties());
+    MessageContent reply =
+        new MessageContent(observe(message, (to, it) -> to.request(it, timeout)));
+    return payload(new GenericMessage<>(reply.body(), reply.properties()), answer);
   }
 
   /** Converts the payload of a received message. Not part of the API. */
@@ -129,7 +122,8 @@ public class EscrowTemplate {
   }
 
   void sendOnce(Object payload, MessageDraft message) {
-    outbox.events.sendOnce(payload, message, () -> send(message));
+    outbox.events.sendOnce(
+        payload, message, () -> observe(message, (to, it) -> to.send(it, false)));
   }
 
   TransactionMode mode() {

@@ -56,7 +56,11 @@ public final class OnceInDatabase {
           "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that uses it.");
     }
     PlatformTransactionManager found = names.isEmpty() ? null : managers.get(names.get(0));
-    return new OnceInDatabase(database, found == null ? new JdbcTransactionManager(target) : found);
+    if (found == null) {
+      found = new JdbcTransactionManager(target);
+      new WatchedTransactions().postProcessBeforeInitialization(found, "");
+    }
+    return new OnceInDatabase(database, found);
   }
 
   /** Returns the transaction for work that declares none. Not part of the API. */

@@ -3,17 +3,17 @@ package io.escrowmq.spring;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.AfterCommitPath;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.DatabasePaths;
-import io.escrowmq.spring.internal.sending.FailedSendVeto;
-import io.escrowmq.spring.internal.sending.LastDecision;
 import io.escrowmq.spring.internal.sending.PlainSender;
 import io.escrowmq.spring.internal.sending.TransactionMessages;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
+import io.escrowmq.spring.internal.transactions.OwnTransaction;
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.time.Duration;
 import java.util.List;
@@ -36,14 +36,6 @@ public final class Outbox implements AutoCloseable {
   private final CommitPath afterCommit;
   private final OutboxSettings settings;
   final ExternalizedEvents events = new ExternalizedEvents();
-
-  Outbox(PlainSender plain, CommitPath path) {
-    this(
-        plain,
-        path,
-        new OutboxSettings(
-            Optional.empty(), TransactionMode.AUTO, OutboxSettings.DEFAULT_COMMIT_TIMEOUT));
-  }
 
   Outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
     this.plain = plain;
@@ -102,63 +94,29 @@ public final class Outbox implements AutoCloseable {
     return plain.client();
   }
 
-  void send(MessageDraft message) {
-    try {
-      transactionFor(message).ifPresentOrElse(it -> it.add(message), () -> sendPlain(message));
-    } catch (SendFailedException | IllegalStateException e) {
-      FailedSendVeto.register(e);
-      throw e;
-    }
-  }
-
-  SendReceipt sendForReceipt(MessageDraft message) {
-    try {
-      return transactionFor(message)
-          .map(it -> new SendReceipt(it.addForId(message), Optional.empty()))
-          .orElseGet(() -> sendPlain(message));
-    } catch (SendFailedException | IllegalStateException e) {
-      FailedSendVeto.register(e);
-      throw e;
-    }
-  }
-
-  private SendReceipt sendPlain(MessageDraft message) {
-    LastDecision.await();
-    return plain.send(message);
-  }
-
-  /** Checks a message, and returns the transaction that it joins; empty for a plain send. */
-  private Optional<TransactionMessages> transactionFor(MessageDraft message) {
-    requireNoReactiveTransaction(message);
+  /** Sends a message. The receipt is meaningful only if the caller asks for it. */
+  SendReceipt send(MessageDraft message, boolean forReceipt) {
+    Phase phase = permittedPhase(message);
     validate(message);
-    if (!inTransaction()) {
-      return Optional.empty();
+    if (phase == Phase.OPEN) {
+      if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        throw new IllegalStateException(
+            message
+                + " was sent within a read-only transaction, which messages cannot join: remove"
+                + " readOnly, or send outside the transaction");
+      }
+      return join(TransactionMessages.isCompleted(path) ? afterCommit : path, message, forReceipt);
     }
-    if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-      throw new IllegalStateException(
-          message
-              + " was sent within a read-only transaction, which messages cannot join: remove"
-              + " readOnly, or send outside the transaction");
-    }
-    boolean completed =
-        CurrentTransaction.find()
-            .map(CurrentTransaction::isCompleted)
-            .orElseGet(() ->
-                TransactionMessages.find(path)
-                    .filter(TransactionMessages::isCompleted)
-                    .isPresent());
-    if (completed) {
-      // An exception from an after-commit callback would look like a failed commit to the caller.
-      return Optional.of(TransactionMessages.of(afterCommit));
-    }
-    return CurrentTransaction.canCommitWrites()
-        ? Optional.of(TransactionMessages.of(path))
-        : Optional.empty();
+    return commitRow(message, phase, forReceipt)
+        .orElseGet(() ->
+            phase == Phase.AFTER_COMMIT
+                ? join(afterCommit, message, forReceipt)
+                : plain.send(message));
   }
 
-  CompletableFuture<SendReceipt> sendAsync(MessageDraft message) {
-    requireNoReactiveTransaction(message);
-    if (inTransaction()) {
+  CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt) {
+    Phase phase = permittedPhase(message);
+    if (phase == Phase.OPEN) {
       throw new IllegalStateException(
           message
               + " was sent asynchronously within a transaction, which is not supported: use"
@@ -166,26 +124,99 @@ public final class Outbox implements AutoCloseable {
     }
     try {
       validate(message);
+      // A future can report a failure even in an after-commit callback.
+      return commitRow(message, phase == Phase.NONE ? phase : Phase.AFTER_COMPLETION, forReceipt)
+          .map(CompletableFuture::completedFuture)
+          .orElseGet(() -> plain.sendAsync(message));
     } catch (SendFailedException e) {
       return CompletableFuture.failedFuture(e);
     }
-    if (message.orderingKey() != null) {
-      LastDecision.await();
-    }
-    return plain.sendAsync(message);
   }
 
   Received request(MessageDraft request, Duration timeout) {
+    return plain.request(awaitable(request), timeout);
+  }
+
+  /** Sends a message for whose effect the caller then waits. */
+  SendReceipt sendAwaited(MessageDraft message) {
+    return plain.send(awaitable(message));
+  }
+
+  private MessageDraft awaitable(MessageDraft request) {
     requireNoReactiveTransaction(request);
-    if (inTransaction()) {
+    if (path.phase() == Phase.OPEN) {
       throw new IllegalStateException(
           request
               + " waits for a reply within a transaction, but the request is not delivered until the"
               + " transaction commits: send it outside the transaction");
     }
     validate(request);
-    LastDecision.await();
-    return plain.request(request, timeout);
+    return request;
+  }
+
+  private Phase permittedPhase(MessageDraft message) {
+    requireNoReactiveTransaction(message);
+    Phase phase = path.phase();
+    if (phase == Phase.NONE && settings.withoutTransaction() == WithoutTransaction.REFUSE) {
+      throw new IllegalStateException(
+          message
+              + " was sent without a transaction, which escrowmq.client.send.without-transaction"
+              + " refuses: call send in a @Transactional method, on that method's thread");
+    }
+    return phase;
+  }
+
+  private SendReceipt join(CommitPath target, MessageDraft message, boolean forReceipt) {
+    TransactionMessages messages = TransactionMessages.of(target);
+    // The function escrowmq_send accepts reserved headers such as DELAY.
+    MessageDraft checked =
+        target.equals(path) && enqueueDatabase().isPresent()
+            ? message.withoutReservedHeaders()
+            : message;
+    // Only the modes that store properties in a table refuse U+0000.
+    check(
+        message,
+        () ->
+            MessageValidator.checkTransactional(
+                checked.properties().replace('\0', ' '), System.currentTimeMillis()));
+    return new SendReceipt(messages.add(message, forReceipt), Optional.empty());
+  }
+
+  /** Whether a send needs a row in a transaction of its own. A row has no offset for a receipt. */
+  private boolean needsOwnRow(Phase phase, boolean forReceipt) {
+    boolean outbox = mode() == TransactionMode.OUTBOX;
+    return switch (phase) {
+      case OPEN -> false;
+      case NONE -> settings.withoutTransaction() == WithoutTransaction.OUTBOX && !forReceipt;
+      case AFTER_COMMIT -> outbox;
+      case AFTER_COMPLETION -> outbox && !forReceipt;
+      case REJOINED -> outbox || enqueueDatabase().isPresent();
+    };
+  }
+
+  /** Commits the row of a message; empty if the message must go directly to a broker. */
+  private Optional<SendReceipt> commitRow(MessageDraft message, Phase phase, boolean forReceipt) {
+    if (!needsOwnRow(phase, forReceipt)) {
+      return Optional.empty();
+    }
+    String id = MessageDraft.newId();
+    try {
+      CommitPath.Participant row = path.join();
+      id = row.addForId(message.withId(id));
+      row.complete(true);
+    } catch (SendFailedException | IllegalStateException e) {
+      if (phase != Phase.NONE && !(e.getCause() instanceof OwnTransaction.InDoubtException)) {
+        // The callback's transaction cannot roll back any more, so a refusal would lose the
+        // message.
+        log.warn("{} is sent directly, and may overtake others: {}", message, e.getMessage());
+        return Optional.empty();
+      }
+      if (phase != Phase.AFTER_COMMIT) {
+        throw e;
+      }
+      log.error("{} may be lost, although its transaction has committed", message, e);
+    }
+    return Optional.of(new SendReceipt(id, Optional.empty()));
   }
 
   /**
@@ -220,14 +251,15 @@ public final class Outbox implements AutoCloseable {
    * Applies the same rules in every mode. A broker checks the attributes of a plain send itself.
    */
   private void validate(MessageDraft message) {
+    int maxBytes = settings.maxBodyBytes().orElse(Integer.MAX_VALUE);
+    check(
+        message,
+        () -> MessageValidator.check(message.topic(), message.body().remaining(), maxBytes));
+  }
+
+  private static void check(MessageDraft message, Runnable rules) {
     try {
-      MessageValidator.check(
-          message.topic(),
-          message.body().remaining(),
-          settings.maxBodyBytes().orElse(Integer.MAX_VALUE));
-      if (inTransaction()) {
-        MessageValidator.checkTransactional(message.properties(), System.currentTimeMillis());
-      }
+      rules.run();
     } catch (IllegalArgumentException e) {
       throw new SendFailedException(message + " cannot be sent: " + e.getMessage(), e);
     }
@@ -240,14 +272,5 @@ public final class Outbox implements AutoCloseable {
               + " was sent within a reactive transaction, which messages cannot join: send it"
               + " after the @Transactional method has completed, or use a JDBC transaction");
     }
-  }
-
-  /**
-   * Whether Spring reports a transaction for the current thread. False in after-completion
-   * callbacks, because the transaction has ended by then.
-   */
-  private static boolean inTransaction() {
-    return TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive();
   }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param maxBodyBytes the largest body that a send accepts. If empty, the server's limit applies,
  *     and 4 MiB for the rows of {@link TransactionMode#OUTBOX}
  * @param relay false if this process leaves the rows of {@code escrow_outbox} to other processes
+ * @param withoutTransaction what a send does on a thread that has no transaction
  */
 public record OutboxSettings(
     Optional<String> group,
@@ -22,7 +23,21 @@ public record OutboxSettings(
     Duration commitPatience,
     boolean compressBatches,
     Optional<Integer> maxBodyBytes,
-    boolean relay) {
+    boolean relay,
+    WithoutTransaction withoutTransaction) {
+
+  /**
+   * What a send does on a thread that has no transaction, such as a worker of a parallel stream.
+   * Calls that wait for a reply or for the end of a saga are always {@link #DIRECT}.
+   */
+  public enum WithoutTransaction {
+    /** The message goes to a broker at once. */
+    DIRECT,
+    /** The message is a row of {@code escrow_outbox}, unless the call returns a receipt. */
+    OUTBOX,
+    /** The send throws an {@link IllegalStateException}. */
+    REFUSE
+  }
 
   /** The default commit timeout, which is longer than a server restart or a failover takes. */
   public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(8);
@@ -41,16 +56,28 @@ public record OutboxSettings(
       throw new IllegalArgumentException(
           "the maximum body size must be positive, not " + maxBodyBytes.get());
     }
+    if (withoutTransaction == WithoutTransaction.OUTBOX && transactions != TransactionMode.OUTBOX) {
+      throw new SetupException(
+          "escrowmq.client.send.without-transaction=outbox needs the mode outbox",
+          "Set escrowmq.client.transactions=outbox, or choose direct or refuse.");
+    }
   }
 
-  /** Creates settings with a relay. */
+  /** Creates settings with a relay and {@link WithoutTransaction#DIRECT}. */
   public OutboxSettings(
       Optional<String> group,
       TransactionMode transactions,
       Duration commitPatience,
       boolean compressBatches,
       Optional<Integer> maxBodyBytes) {
-    this(group, transactions, commitPatience, compressBatches, maxBodyBytes, true);
+    this(
+        group,
+        transactions,
+        commitPatience,
+        compressBatches,
+        maxBodyBytes,
+        true,
+        WithoutTransaction.DIRECT);
   }
 
   /** Creates settings with the default limit for bodies. */

@@ -1,10 +1,13 @@
 package io.escrowmq.spring;
 
+import static io.escrowmq.spring.EscrowTemplate.guarded;
+
 import io.escrowmq.light.internal.DeliveryTimeCheck;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.SentHeaders;
 import io.escrowmq.spring.internal.messages.SentPayload;
+import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
@@ -35,6 +39,7 @@ public final class OutgoingMessage {
   private @Nullable String orderingKey;
   private @Nullable Instant deliverAt;
   private @Nullable Integer priority;
+  private boolean intercepted;
 
   OutgoingMessage(EscrowTemplate template, String topic) {
     this.template = template;
@@ -49,6 +54,7 @@ public final class OutgoingMessage {
     orderingKey = original.orderingKey;
     deliverAt = original.deliverAt;
     priority = original.priority;
+    intercepted = true;
   }
 
   /** Returns the destination topic. */
@@ -67,14 +73,17 @@ public final class OutgoingMessage {
    * not contain spaces.
    */
   public OutgoingMessage keys(String... names) {
+    return step(() -> keys = checked(names));
+  }
+
+  private static List<String> checked(String... names) {
     for (String name : names) {
       if (name.isBlank() || name.contains(" ")) {
         throw new IllegalArgumentException(
             "a key must not be empty or contain spaces: '" + name + "'");
       }
     }
-    keys = List.of(names);
-    return this;
+    return List.of(names);
   }
 
   /** Adds a key. */
@@ -100,7 +109,7 @@ public final class OutgoingMessage {
 
   /** Delays the delivery by the given time, counted from this call. */
   public OutgoingMessage deliverAfter(Duration delay) {
-    return deliverAt(Instant.now().plus(delay));
+    return step(() -> deliverAt(Instant.now().plus(delay)));
   }
 
   /**
@@ -110,7 +119,18 @@ public final class OutgoingMessage {
    *     between 1970 and March 1973 (the epoch itself is allowed), or after the year 9999
    */
   public OutgoingMessage deliverAt(Instant time) {
-    deliverAt = time == null ? null : DeliveryTimeCheck.checked(time);
+    return step(() -> deliverAt = time == null ? null : DeliveryTimeCheck.checked(time));
+  }
+
+  /**
+   * Runs a step that can fail. An interceptor may catch the failure, because its send continues.
+   */
+  private OutgoingMessage step(Runnable change) {
+    if (intercepted) {
+      change.run();
+    } else {
+      FailedSendVeto.run(change, SendFailedException::new);
+    }
     return this;
   }
 
@@ -130,12 +150,16 @@ public final class OutgoingMessage {
 
   /** See {@link EscrowTemplate#send}. */
   public void send(Object payload) {
-    template.sendOnce(payload, draftOf(payload));
+    step(() -> template.sendOnce(payload, draftOf(payload)));
   }
 
   /** See {@link EscrowTemplate#sendForReceipt}. */
   public SendReceipt sendForReceipt(Object payload) {
-    return template.sendForReceipt(draftOf(payload));
+    return submit(payload, (outbox, draft) -> outbox.send(draft, true));
+  }
+
+  SendReceipt submit(Object payload, BiFunction<Outbox, MessageDraft, SendReceipt> send) {
+    return guarded(() -> template.observe(draftOf(payload), send));
   }
 
   /**
@@ -147,7 +171,7 @@ public final class OutgoingMessage {
   public CompletableFuture<Void> sendAsync(Object payload) {
     CompletableFuture<Void> stored = new CompletableFuture<>();
     CompletableFuture<?> unused =
-        sendAsyncForReceipt(payload)
+        guarded(() -> template.sendAsync(draftOf(payload), false))
             .whenComplete((receipt, failure) -> {
               if (failure == null) {
                 stored.complete(null);
@@ -166,7 +190,7 @@ public final class OutgoingMessage {
    * @throws IllegalStateException within a transaction
    */
   public CompletableFuture<SendReceipt> sendAsyncForReceipt(Object payload) {
-    return template.sendAsync(draftOf(payload));
+    return guarded(() -> template.sendAsync(draftOf(payload), true));
   }
 
   /**
@@ -192,7 +216,9 @@ public final class OutgoingMessage {
    */
   @SuppressWarnings("unchecked") // the converter knows the full generic type
   public <T> T request(Object payload, ParameterizedTypeReference<T> replyType, Duration timeout) {
-    return (T) template.request(draftOf(payload), PayloadType.of(replyType.getType()), timeout);
+    return (T)
+        guarded(
+            () -> template.request(draftOf(payload), PayloadType.of(replyType.getType()), timeout));
   }
 
   /** Builds the complete message on a copy, because this builder may be sent again. */

@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import static io.escrowmq.spring.EscrowTemplate.guarded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.ClientException;
@@ -16,6 +17,7 @@ import io.escrowmq.spring.internal.client.UnservedSagaCheck;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -63,10 +65,11 @@ public class Sagas implements BeanFactoryAware {
    * @throws SendFailedException see {@link EscrowTemplate#send}
    */
   public <T> void start(Saga<T> saga, String key, T input) {
-    send(saga, key, saga.startOf(key, input, json.get()));
+    byte[] body = guarded(() -> saga.startOf(key, input, json.get()).getBytes(UTF_8));
+    guarded(() -> startMessage(saga, key)).send(body);
   }
 
-  private void send(Saga<?> saga, String key, String body) {
+  private OutgoingMessage startMessage(Saga<?> saga, String key) {
     unserved.warnIfUnserved(saga);
     OutgoingMessage start = template.get().to(Saga.TOPIC);
     Saga.START_PROPERTIES.forEach(start::header);
@@ -76,7 +79,7 @@ public class Sagas implements BeanFactoryAware {
         || !TransactionSynchronizationManager.isActualTransactionActive()) {
       start = start.orderingKey(key);
     }
-    start.send(body.getBytes(UTF_8));
+    return start;
   }
 
   /**
@@ -88,8 +91,12 @@ public class Sagas implements BeanFactoryAware {
    * @throws IllegalStateException within a transaction
    */
   public <T> Optional<SagaEnd> startAndAwait(Saga<T> saga, String key, T input, Duration timeout) {
-    requireNoTransaction(saga);
-    return results().startAndAwait(saga, key, input, timeout, body -> send(saga, key, body));
+    Consumer<String> send =
+        body -> startMessage(saga, key).submit(body.getBytes(UTF_8), Outbox::sendAwaited);
+    return guarded(() -> {
+      requireNoTransaction(saga);
+      return results().startAndAwait(saga, key, input, timeout, send);
+    });
   }
 
   /**

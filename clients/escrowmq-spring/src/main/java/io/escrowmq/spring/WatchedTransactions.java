@@ -4,10 +4,8 @@ import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.SilentRollbackDetector;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -34,11 +32,11 @@ public final class WatchedTransactions implements BeanPostProcessor {
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     if (bean instanceof ConfigurableTransactionManager manager
-        && bean instanceof PlatformTransactionManager) {
+        && bean instanceof PlatformTransactionManager platform) {
       // Copy the list of listeners, because it may be unmodifiable.
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(new ManagerListener(isGlobal(bean.getClass())));
+      listeners.add(new ManagerListener(isGlobal(bean.getClass()) ? platform : null));
       manager.setTransactionExecutionListeners(listeners);
     }
     return bean;
@@ -58,7 +56,8 @@ public final class WatchedTransactions implements BeanPostProcessor {
   }
 
   /** The listener of one manager, shared by all threads. */
-  private record ManagerListener(boolean global) implements TransactionExecutionListener {
+  private record ManagerListener(@Nullable PlatformTransactionManager jta)
+      implements TransactionExecutionListener {
 
     /**
      * Records the thread-bound resources that belong to an outer transaction of another manager, so
@@ -67,8 +66,9 @@ public final class WatchedTransactions implements BeanPostProcessor {
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {
-        Set<Object> outer = bound();
-        outer.removeIf(one -> !isTaken(one));
+        IdentityHashMap<Object, Boolean> outer = new IdentityHashMap<>();
+        TransactionSynchronizationManager.getResourceMap()
+            .forEach((key, resource) -> outer.put(resource, isTaken(resource)));
         if (!outer.isEmpty()) {
           TransactionSynchronizationManager.bindResource(this, outer);
         }
@@ -80,16 +80,16 @@ public final class WatchedTransactions implements BeanPostProcessor {
       if (!transaction.isNewTransaction()) {
         return;
       }
-      Object outer = TransactionSynchronizationManager.unbindResourceIfPossible(this);
+      @SuppressWarnings("unchecked") // bound by beforeBegin
+      IdentityHashMap<Object, Boolean> outer =
+          (IdentityHashMap<Object, Boolean>)
+              TransactionSynchronizationManager.unbindResourceIfPossible(this);
       if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
-        Set<Object> own = bound();
-        if (outer instanceof Set<?> others) {
-          own.removeAll(others);
-        }
         TransactionSynchronizationManager.registerSynchronization(
-            new CurrentTransaction(own, global));
-        if (!transaction.isReadOnly() && !global) {
-          SilentRollbackDetector.onBegin();
+            new CurrentTransaction(
+                transaction, jta, outer == null ? new IdentityHashMap<>(0) : outer));
+        if (jta == null) {
+          SilentRollbackDetector.onBegin(transaction.isReadOnly());
         }
         CommitVerifyingInvoker.onBegin(transaction.getTransactionName());
       }
@@ -107,10 +107,14 @@ public final class WatchedTransactions implements BeanPostProcessor {
       }
     }
 
-    private static Set<Object> bound() {
-      Set<Object> bound = Collections.newSetFromMap(new IdentityHashMap<>());
-      bound.addAll(TransactionSynchronizationManager.getResourceMap().values());
-      return bound;
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+      CurrentTransaction.release(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+      CurrentTransaction.release(transaction);
     }
 
     private static boolean isTaken(Object resource) {

@@ -87,7 +87,8 @@ class WhoseTransactionTest {
 
   private static EscrowTemplate template(CommitPath path) {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
-    return new EscrowTemplate(new Outbox(nobody, path), new ByteArrayMessageConverter());
+    return new EscrowTemplate(
+        new Outbox(nobody, path, Drafts.settings("shop")), new ByteArrayMessageConverter());
   }
 
   private static void use(DataSource source) {

@@ -43,11 +43,6 @@ public final class MessageValidator {
     require(
         properties.indexOf(0) < 0, "the tag, a key or a header contains U+0000; encode the text");
     require(
-        PropertyCodec.find(properties, PropertyCodec.ORDERING_KEY)
-            .filter(String::isEmpty)
-            .isEmpty(),
-        "the ordering key is empty; omit the key");
-    require(
         PropertyCodec.find(properties, PropertyCodec.IDEMPOTENCY_KEY).isEmpty(),
         "messages in a transaction cannot have idempotency keys; use a unique constraint");
     long deliverAtMs =

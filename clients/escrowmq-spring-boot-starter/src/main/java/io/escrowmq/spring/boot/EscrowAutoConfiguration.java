@@ -137,7 +137,8 @@ public class EscrowAutoConfiguration {
             commit.timeout(),
             send.compressBatches(),
             send.maxBodyBytes(),
-            environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true)),
+            environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
+            send.withoutTransaction()),
         Optional.ofNullable(database.getIfAvailable()));
   }
 

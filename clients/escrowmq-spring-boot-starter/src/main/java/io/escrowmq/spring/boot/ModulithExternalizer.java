@@ -2,7 +2,9 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.OutgoingMessage;
+import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.ExternalizedEvents;
+import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -120,7 +122,8 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
       configuration
           .get()
           .filter(rules -> rules.supports(event))
-          .ifPresent(rules -> send(event, rules));
+          .ifPresent(
+              rules -> FailedSendVeto.run(() -> send(event, rules), SendFailedException::new));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
@@ -78,6 +79,23 @@ class ModulithExternalizerTest {
 
   @Externalized("${topics.debits}-#{region}::#{account()}")
   public record Closed(String account, String region) {}
+
+  @Test
+  void aCaughtRoutingFailureFailsTheTransaction() {
+    TransactionTemplate transaction =
+        new TransactionTemplate(
+            new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .run(context -> {
+          Runnable payment =
+              () ->
+                  assertThatThrownBy(() -> context.publishEvent(new Debited("a")))
+                      .hasMessageContaining("topics.debits");
+          assertThatThrownBy(() -> transaction.executeWithoutResult(status -> payment.run()))
+              .hasMessageContaining("one of its sends has failed");
+        });
+  }
 
   /** A comma begins a new transaction. */
   private static final Map<String, Integer> MESSAGES_BY_PROGRAM =

@@ -19,7 +19,7 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.messaging.support.MessageBuilder;
 
-/** A sender's header reaches the listener, or the send is refused. */
+/** A sender's header reaches the listener if it has a text form. */
 class HeadersTest {
 
   private final PayloadFixture fixture = new PayloadFixture();
@@ -44,11 +44,9 @@ class HeadersTest {
   }
 
   @Test
-  void aValueWithoutTextFormIsRefused() {
+  void aValueWithoutTextFormIsOmitted() {
     for (Object value : List.of(new byte[] {-1}, new byte[] {2}, List.of(1), new Object())) {
-      assertThatThrownBy(() -> fixture.sent(new GenericMessage<>("x", Map.of("odd", value))))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("'odd'");
+      assertThat(fixture.sent(new GenericMessage<>("x", Map.of("odd", value))).header("odd")).isEmpty();
     }
   }
 

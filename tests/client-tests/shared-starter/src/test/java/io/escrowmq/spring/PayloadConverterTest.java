@@ -210,6 +210,14 @@ class PayloadConverterTest {
   }
 
   @Test
+  void truncatedTextAndTextBuffersArrive() {
+    assertThat(fixture.read(fixture.sent("a😀".substring(0, 2)), String.class)).isEqualTo("a?");
+    for (Object sent : List.of(new StringBuilder("a b"), "\"a b\"")) {
+      assertThat(fixture.read(fixture.sent(sent), StringBuilder.class)).hasToString("a b");
+    }
+  }
+
+  @Test
   void arraysAndBuffersAreSentAsCopiesOfTheirBytes() {
     byte[] array = {1, 2, 3};
     ByteBuffer buffer = ByteBuffer.wrap(array, 1, 2);

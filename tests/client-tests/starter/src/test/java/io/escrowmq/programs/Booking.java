@@ -1,9 +1,9 @@
 package io.escrowmq.programs;
 
-import jakarta.persistence.PostPersist;
-import jakarta.persistence.Transient;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Transient;
 
 /** The business row of one message. */
 @Entity(name = "booking")

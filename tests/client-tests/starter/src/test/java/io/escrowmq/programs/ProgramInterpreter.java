@@ -1,16 +1,17 @@
 package io.escrowmq.programs;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.FailingSend;
 import io.escrowmq.spring.Outbox;
-import java.util.Set;
-import io.escrowmq.spring.EscrowTemplate;
 import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +124,8 @@ final class ProgramInterpreter {
 
   private void bookWithFailedSend(int choice, Scope scope) {
     FailingSend stage = FailingSend.values()[choice % FailingSend.values().length];
-    Runnable send = () -> assertThatThrownBy(() -> stage.call(application.bean(Outbox.class), topic));
+    Runnable send =
+        () -> assertThatThrownBy(() -> stage.call(application.bean(Outbox.class), topic));
     Booking booking = lock(choice, scope);
     if (entities.isPresent() && choice % 2 == 0) {
       booking.onFlush = send;
@@ -137,10 +139,10 @@ final class ProgramInterpreter {
     Booking booking = lock(choice, scope);
     List<Runnable> halves = List.of(() -> send(booking, ""), () -> write(booking));
     halves.get(choice % 2).run();
-      if (onConnection(it -> it.getMetaData().getURL()).contains("postgresql")) {
-        catchSqlError();
-      } else {
-        rollBack(Optional.empty());
+    if (onConnection(it -> it.getMetaData().getURL()).contains("postgresql")) {
+      catchSqlError();
+    } else {
+      rollBack(Optional.empty());
     }
     halves.get(1 - choice % 2).run();
   }

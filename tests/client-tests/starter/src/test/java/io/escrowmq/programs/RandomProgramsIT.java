@@ -1,9 +1,9 @@
 package io.escrowmq.programs;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static io.escrowmq.programs.ProgramInterpreter.NOTICE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
@@ -41,9 +41,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * In every mode, the delivered messages equal the committed business rows, in commit order for each
- * ordering key, and a send that returns in a callback is delivered. Successive instances vary auto-commit and lazy connections. A JDBC and a JPA instance run random {@link Program}s concurrently, and crash
- * repeatedly. The seed determines the programs and the crash points, but not the interleaving of
- * the threads. {@code -Descrowmq.rounds} sets the number of crashes of each instance.
+ * ordering key, and a send that returns in a callback is delivered. Successive instances vary
+ * auto-commit and lazy connections. A JDBC and a JPA instance run random {@link Program}s
+ * concurrently, and crash repeatedly. The seed determines the programs and the crash points, but
+ * not the interleaving of the threads. {@code -Descrowmq.rounds} sets the number of crashes of each
+ * instance.
  */
 @ExtendWith(TestServer.class)
 final class RandomProgramsIT {
@@ -162,11 +164,13 @@ final class RandomProgramsIT {
   private TenantApplication runInstances(TenantApplication.Settings settings, boolean jpa) {
     Random random = new Random(2 * SEED + (jpa ? 1 : 0));
     for (int round = 0; ; round++) {
-      TenantApplication instance = new TenantApplication(settings, jpa, round % 2 == 0, round % 4 >= 2);
+      TenantApplication instance =
+          new TenantApplication(settings, jpa, round % 2 == 0, round % 4 >= 2);
       instances.add(instance);
       List<ProgramInterpreter> interpreters =
           IntStream.of(0, 1)
-              .mapToObj(it -> new ProgramInterpreter(instance, settings.name(), jpa ? it + 2 : it, notices))
+              .mapToObj(it ->
+                  new ProgramInterpreter(instance, settings.name(), jpa ? it + 2 : it, notices))
               .toList();
       boolean crashes = round < CRASHES;
       if (crashes) {

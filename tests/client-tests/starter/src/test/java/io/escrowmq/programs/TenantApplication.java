@@ -1,9 +1,5 @@
 package io.escrowmq.programs;
 
-import org.springframework.transaction.event.TransactionalEventListenerFactory;
-import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.event.TransactionPhase;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -16,6 +12,7 @@ import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -23,6 +20,9 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
 
 /** One instance of an application with the starter, and with a schema for each tenant. */
 final class TenantApplication implements AutoCloseable {
@@ -69,7 +69,9 @@ final class TenantApplication implements AutoCloseable {
       tenants.put("tenant" + pools.size(), faults.wrap(pool));
       pools.add(pool);
     }
-    context.registerBean(DataSource.class, () -> lazy ? new LazyConnectionDataSourceProxy(routing(tenants)) : routing(tenants));
+    context.registerBean(
+        DataSource.class,
+        () -> lazy ? new LazyConnectionDataSourceProxy(routing(tenants)) : routing(tenants));
     context.registerBean(TransactionalEventListenerFactory.class);
     context.registerBean(EventListeners.class);
     context.registerBean(EscrowTenants.class, () -> EscrowTenants.of(tenants));

@@ -153,6 +153,10 @@ class CommittedRowsIT {
     bank.sql.execute("rollback to savepoint unseen");
   }
 
+  private static void catchFailure(SendingApplication bank, FailingSend stage) {
+    assertThatThrownBy(() -> stage.call(bank.outbox, bank.name));
+  }
+
   private static void catchAnError(SendingApplication bank) {
     assertThatThrownBy(() -> bank.sql.execute("select 1 / 0")).hasMessageContaining("zero");
   }
@@ -190,10 +194,18 @@ class CommittedRowsIT {
             sendAndUndo(bank);
             bank.send("flushed");
           }));
-      bank.commit(() -> {
-        bank.send("silently rolled back");
-        duringFlush(() -> catchAnError(bank));
-      });
+      assertThatThrownBy(() ->
+              bank.commit(() -> {
+                bank.send("silently rolled back");
+                duringFlush(() -> catchAnError(bank));
+              }))
+          .hasStackTraceContaining("caught an SQL error");
+      assertThatThrownBy(() ->
+              bank.commit(() -> {
+                bank.send("vetoed");
+                duringFlush(() -> catchFailure(bank, FailingSend.CONVERSION));
+              }))
+          .hasStackTraceContaining("one of its sends has failed");
 
       assertThat(bank.delivered()).containsExactly("after", "flushed");
     }
@@ -232,12 +244,14 @@ class CommittedRowsIT {
       byte[] buffer = {'1'};
       Map<String, OutgoingMessage> invalid =
           Map.of(
-              "no dots", bank.to("payments.done"),
-              "reserved name", bank.to(bank.name).header("TAGS", "a"),
-              "exceed", bank.to(bank.name).header("note", "€".repeat(11_000)),
-              "U+0000", bank.to(bank.name).tag("\0"),
-              "is empty", bank.to(bank.name).orderingKey(""),
-              "365 days", bank.to(bank.name).deliverAfter(Duration.ofDays(366)));
+              "no dots",
+              bank.to("payments.done"),
+              mode == TransactionMode.ENQUEUE ? "TRAN_MSG" : "reserved name",
+              bank.to(bank.name).header("TRAN_MSG", "true"),
+              "exceed",
+              bank.to(bank.name).header("note", "€".repeat(11_000)),
+              "365 days",
+              bank.to(bank.name).deliverAfter(Duration.ofDays(366)));
       bank.transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
       bank.commit(() -> {
         invalid.forEach((reason, message) ->
@@ -259,20 +273,50 @@ class CommittedRowsIT {
   void aCaughtSendFailureRollsTheTransactionBack(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-      Runnable payment =
-          () -> {
-            bank.sql.update("insert into flushed values (?)", bank.name);
-            bank.send("valid");
-            assertThatThrownBy(() -> bank.to("payments.done").send(new byte[1]))
-                .isInstanceOf(SendFailedException.class);
-            bank.transaction.executeWithoutResult(later -> later.setRollbackOnly());
-          };
+      for (FailingSend stage : FailingSend.values()) {
+        Runnable payment =
+            () -> {
+              bank.sql.update("insert into flushed values (?)", bank.name);
+              bank.send("valid");
+              catchFailure(bank, stage);
+              bank.transaction.executeWithoutResult(later -> later.setRollbackOnly());
+            };
 
-      assertThatThrownBy(() -> bank.commit(payment))
-          .isInstanceOf(SendFailedException.class)
-          .hasMessageContaining("no dots");
+        assertThatThrownBy(() -> bank.commit(payment), stage.name())
+            .isInstanceOf(SendFailedException.class)
+            .hasMessageContaining("one of its sends has failed");
+      }
       assertThat(bank.sql.queryForList("select id from flushed where id = ?", bank.name)).isEmpty();
       assertThat(bank.delivered()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  void aCallbackThatRejoinsItsCompletedTransactionSends(TransactionMode mode) {
+    try (SendingApplication bank = new SendingApplication(running, mode, database)) {
+      bank.commit(() -> {
+        bank.send("first");
+        CallbackSendsIT.afterCompletion(() -> bank.commit(() -> bank.send("second")));
+      });
+
+      assertThat(bank.delivered()).containsExactly("first", "second");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  void aModeAcceptsTheAttributesThatItCanCarry(TransactionMode mode) {
+    try (SendingApplication bank = new SendingApplication(running, mode, database)) {
+      OutgoingMessage message = bank.to(bank.name);
+      switch (mode) {
+        case ENQUEUE -> message.header("DELAY", "0");
+        case OUTBOX -> message.orderingKey("");
+        default -> message.orderingKey("").header("note", "\0");
+      }
+      bank.commit(() -> message.send("odd"));
+
+      SendingApplication.until(() -> bank.texts().contains("odd"));
     }
   }
 
@@ -281,7 +325,8 @@ class CommittedRowsIT {
     TransactionAwareDataSourceProxy proxy = new TransactionAwareDataSourceProxy(pool);
     proxy.setReobtainTransactionalConnections(true);
     try (SendingApplication bank =
-        new SendingApplication(running, TransactionMode.HALF, new BusinessDatabase(proxy))) {
+        new SendingApplication(
+            running, TransactionMode.HALF, new BusinessDatabase(proxy).withSchema("messaging"))) {
       bank.commit(() -> List.of("first", "second").forEach(bank::send));
 
       assertThat(bank.delivered()).containsExactly("first", "second");

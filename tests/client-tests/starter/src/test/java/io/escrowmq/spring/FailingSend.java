@@ -19,7 +19,7 @@ public enum FailingSend {
   CONVERSION_FOR_RECEIPT,
   INTERCEPTOR,
   NULL_HEADER,
-  RESERVED_HEADER,
+  BLANK_HEADER,
   BLANK_TOPIC,
   INVALID_TOPIC,
   ASYNC,
@@ -40,7 +40,10 @@ public enum FailingSend {
         };
     EscrowTemplate template =
         new EscrowTemplate(
-            outbox, new ByteArrayMessageConverter(), ObservationRegistry.NOOP, List.of(interceptor));
+            outbox,
+            new ByteArrayMessageConverter(),
+            ObservationRegistry.NOOP,
+            List.of(interceptor));
     Sagas sagas = new Sagas(() -> template, () -> null);
     OutgoingMessage message = template.to(topic);
     switch (this) {
@@ -53,7 +56,7 @@ public enum FailingSend {
       case CONVERSION_FOR_RECEIPT -> template.sendForReceipt(topic, InputStream.nullInputStream());
       case INTERCEPTOR -> message.send(name());
       case NULL_HEADER -> message.header("note", null).send(name());
-      case RESERVED_HEADER -> message.header("TAGS", "a").send(name());
+      case BLANK_HEADER -> message.header(" ", "a").send(name());
       case BLANK_TOPIC -> template.send(" ", name());
       case INVALID_TOPIC -> template.send("payments.done", name());
       case ASYNC -> message.sendAsync(name()).join();

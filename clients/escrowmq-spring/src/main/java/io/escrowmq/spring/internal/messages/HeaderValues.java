@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.format.support.DefaultFormattingConversionService;
@@ -48,12 +49,8 @@ public final class HeaderValues {
 
   private HeaderValues() {}
 
-  /**
-   * Returns the text of a header.
-   *
-   * @throws IllegalArgumentException if the value has no text form
-   */
-  static String text(String name, Object value) {
+  /** Returns the text of a header; null if the value has no text form. */
+  static @Nullable String text(Object value) {
     for (Class<?> type : TEXT_TYPES) {
       if (type.isInstance(value)) {
         return value.toString();
@@ -69,9 +66,7 @@ public final class HeaderValues {
         return text;
       }
     }
-    throw new IllegalArgumentException(
-        "the header '%s' is a %s that cannot be sent as text. Convert it to a String, for example with Base64, or remove it"
-            .formatted(name, value.getClass().getTypeName()));
+    return null;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,11 @@ public record MessageDraft(
   MessageDraft withHeaders(Map<String, String> others) {
     return new MessageDraft(
         topic, body, tag, keys, orderingKey, deliverAt, priority, Map.copyOf(others), id);
+  }
+
+  public MessageDraft withoutReservedHeaders() {
+    Map<String, String> others = new HashMap<>(headers);
+    return others.keySet().removeIf(PropertyCodec::isProtocolName) ? withHeaders(others) : this;
   }
 
   public MessageDraft withId(String newId) {

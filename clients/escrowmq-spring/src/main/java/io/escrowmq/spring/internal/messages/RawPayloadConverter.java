@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,10 +61,22 @@ public final class RawPayloadConverter implements MessageConverter {
     if (type == String.class || type == CharSequence.class) {
       return isJsonString(body, message.getHeaders()) ? null : decode(body, message.getHeaders());
     }
+    if (type == StringBuilder.class || type == StringBuffer.class) {
+      return textBuffer(decode(body, message.getHeaders()), type);
+    }
     if (type == ByteBuffer.class) {
       return isJsonBuffer(body, message.getHeaders()) ? null : ByteBuffer.wrap(body);
     }
     return type == byte[].class ? body : null;
+  }
+
+  /** Returns null for a JSON string, which is the form that older releases send. */
+  @SuppressWarnings({"UnnecessaryStringBuilder", "JdkObsolete"}) // the listener chooses the type
+  private static @Nullable Object textBuffer(String text, Class<?> type) {
+    if (text.startsWith("\"") && text.endsWith("\"")) {
+      return null;
+    }
+    return type == StringBuilder.class ? new StringBuilder(text) : new StringBuffer(text);
   }
 
   /** Whether the JSON converter must decode the body of a buffer. */
@@ -136,12 +149,17 @@ public final class RawPayloadConverter implements MessageConverter {
 
   private static byte[] encode(CharSequence text, Charset charset) {
     try {
-      return remaining(charset.newEncoder().encode(CharBuffer.wrap(text.toString().toCharArray())));
+      // Half of a surrogate pair, as in a truncated text, is replaced as in String.getBytes.
+      return remaining(
+          charset
+              .newEncoder()
+              .onMalformedInput(CodingErrorAction.REPLACE)
+              .encode(CharBuffer.wrap(text.toString().toCharArray())));
     } catch (CharacterCodingException e) {
       throw new MessageConversionException(
           "the payload has a character that "
               + charset
-              + " cannot encode, or half of a surrogate pair. Correct the text, or send byte[]",
+              + " cannot encode. Correct the text, or send byte[]",
           e);
     }
   }

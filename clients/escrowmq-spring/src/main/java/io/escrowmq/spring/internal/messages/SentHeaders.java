@@ -5,7 +5,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHeaders;
@@ -22,6 +26,10 @@ import org.springframework.util.MimeTypeUtils;
  * @param properties all other headers
  */
 public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
+
+  private static final Logger log = LoggerFactory.getLogger(SentHeaders.class);
+  private static final int MAX_WARNINGS = 1_000;
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   /**
    * The content types that are not sent as a header. Listeners assume these types anyway, and in
@@ -55,22 +63,33 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
           if (value != null
               && !isLocal(name, value)
               && !ReceivedHeaders.describesDelivery(message, name)) {
-            texts.put(name, HeaderValues.text(name, value));
+            String text = HeaderValues.text(value);
+            if (text != null) {
+              texts.put(name, text);
+            } else if (WARNED.size() < MAX_WARNINGS && WARNED.add(name)) {
+              log.warn(
+                  "The header '{}' is not sent, because a {} has no text form. Convert it to a String",
+                  name,
+                  value.getClass().getTypeName());
+            }
           }
         });
     MessageHeaders headers = message.getHeaders();
     Object tag = headers.get(PropertyCodec.TAG);
     Object keys = headers.get(PropertyCodec.KEYS);
     return new SentHeaders(
-        tag == null ? null : HeaderValues.text(PropertyCodec.TAG, tag),
-        keys == null ? List.of() : keysIn(keys),
-        texts);
+        tag == null ? null : anyText(tag), keys == null ? List.of() : keysIn(keys), texts);
   }
 
   private static List<String> keysIn(Object header) {
     return header instanceof Collection<?> several
         ? several.stream().flatMap(key -> keysIn(key).stream()).toList()
-        : List.of(HeaderValues.text(PropertyCodec.KEYS, header).strip().split(" +", -1));
+        : List.of(anyText(header).strip().split(" +", -1));
+  }
+
+  private static String anyText(Object value) {
+    String text = HeaderValues.text(value);
+    return text == null ? value.toString() : text;
   }
 
   private static boolean isLocal(String name, Object value) {

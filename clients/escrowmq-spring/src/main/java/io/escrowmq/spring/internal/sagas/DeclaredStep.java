@@ -52,7 +52,7 @@ public record DeclaredStep(
                   + " answer: remove readOnly, or answer outside the transaction");
         }
         // Spring would also join a transaction that has ended, which never commits the answer.
-        return CurrentTransaction.canCommitWrites()
+        return usual.database().phase() == CurrentTransaction.Phase.OPEN
             ? usual.run(work::on)
             : usual.runAlone(work::on);
       }

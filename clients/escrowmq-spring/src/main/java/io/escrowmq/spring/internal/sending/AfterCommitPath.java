@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.light.ClientException;
+import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -44,17 +46,29 @@ public record AfterCommitPath(PlainSender plain) implements CommitPath {
       messages.subList(sizeAtSavepoint.getOrDefault(savepoint, 0), messages.size()).clear();
     }
 
+    /** While no name server is reachable, only the first message waits for the timeout. */
     @Override
     public void afterCompletion(int status) {
-      if (status == STATUS_COMMITTED) {
-        LastDecision.await();
-        plain.sendAfterCommit(
-            messages,
-            (message, cause) ->
-                log.error(
-                    "{} is lost: its transaction committed, but the message could not be sent",
-                    message,
-                    cause));
+      if (status != STATUS_COMMITTED) {
+        return;
+      }
+      SendFailedException outage = null;
+      for (MessageDraft message : messages) {
+        try {
+          if (outage != null) {
+            throw outage;
+          }
+          plain.send(message);
+        } catch (SendFailedException e) {
+          log.error(
+              "{} is lost: its transaction committed, but the message could not be sent",
+              message,
+              e);
+          outage =
+              e.getCause() instanceof ClientException && plain.client().wire().isCutOff()
+                  ? e
+                  : null;
+        }
       }
     }
   }

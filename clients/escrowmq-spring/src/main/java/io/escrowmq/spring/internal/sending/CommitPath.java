@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import java.sql.SQLException;
 
 /**
@@ -13,6 +14,11 @@ public interface CommitPath {
 
   /** Joins the current transaction. Called once, at the transaction's first message. */
   Participant join();
+
+  /** Returns the phase of the current thread's transaction. */
+  default CurrentTransaction.Phase phase() {
+    return CurrentTransaction.phase(null);
+  }
 
   /** Commits rows that were written on the current transaction's connection after its commit. */
   default void commitLateRows() throws SQLException {}
@@ -29,7 +35,7 @@ public interface CommitPath {
 
     /** Like {@link #add}, and returns the id of the message. */
     default String addForId(MessageDraft message) {
-      String id = MessageDraft.newId();
+      String id = message.id() == null ? MessageDraft.newId() : message.id();
       add(message.withId(id));
       return id;
     }

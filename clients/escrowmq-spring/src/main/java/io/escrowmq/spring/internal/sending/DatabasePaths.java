@@ -7,6 +7,7 @@ import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,6 +79,11 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
     } catch (SQLException e) {
       throw new SendFailedException("the database cannot be inspected: " + e.getMessage(), e);
     }
+  }
+
+  @Override
+  public CurrentTransaction.Phase phase() {
+    return database.access().phase();
   }
 
   @Override

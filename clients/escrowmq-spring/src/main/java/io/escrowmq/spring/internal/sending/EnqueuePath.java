@@ -48,7 +48,7 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
     try {
       return database
           .access()
-          .inTransaction(connection ->
+          .write(connection ->
               table.isPresent() && IntakeTable.accepts(message)
                   ? table.get().add(connection, message, needsId)
                   : send(connection, message));

@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
  * The commit decision that the current thread has sent last. A thread does not wait for a decision,
  * unless its next message could overtake the committed messages.
  */
-public final class LastDecision {
+final class LastDecision {
 
   private static final long MAX_WAIT_MS = 1_000;
   private static final ThreadLocal<Future<?>> LAST = new ThreadLocal<>();
@@ -19,7 +19,7 @@ public final class LastDecision {
   }
 
   /** Waits briefly until the broker has confirmed this thread's last decision. */
-  public static void await() {
+  static void await() {
     Future<?> decision = LAST.get();
     if (decision != null) {
       LAST.remove();

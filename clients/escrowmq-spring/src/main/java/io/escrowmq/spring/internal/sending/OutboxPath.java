@@ -101,22 +101,22 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     try {
       return database
           .access()
-          .inTransaction(connection -> {
+          .write(connection -> {
             DatabaseLogin login = DatabaseLogin.of(connection);
-            return table.sendIfServed(
-                connection, message.outgoing(), it -> isServed(new Place(it, login)));
-          })
-          .orElseThrow(() ->
-              new IllegalStateException(
-                  message
-                      + " was sent into a table escrow_outbox that no relay serves: list the"
-                      + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"));
+            return table
+                .sendIfServed(connection, message.outgoing(), it -> isServed(new Place(it, login)))
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        message
+                            + " was sent into a table escrow_outbox that no relay serves: list the"
+                            + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"));
+          });
     } catch (SQLException | IllegalArgumentException e) {
       if (e instanceof SQLException cause && SqlErrors.isMissingTable(cause)) {
         throw new IllegalStateException(NO_TABLE, e);
       }
       throw new SendFailedException(
-          message + " was not written to escrow_outbox: " + e.getMessage(), e);
+          message + " could not be written to escrow_outbox: " + e.getMessage(), e);
     }
   }
 

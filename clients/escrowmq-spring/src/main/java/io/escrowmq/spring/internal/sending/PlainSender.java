@@ -8,15 +8,14 @@ import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /** Sends messages outside transactions. Thread-safe. */
 public record PlainSender(SharedClient client) {
 
   public SendReceipt send(MessageDraft draft) {
+    LastDecision.await();
     try {
       return receipt(draft, client.get().send(draft.outgoing()));
     } catch (ClientException | IllegalArgumentException | IllegalStateException e) {
@@ -29,6 +28,9 @@ public record PlainSender(SharedClient client) {
    * unacknowledged.
    */
   public CompletableFuture<SendReceipt> sendAsync(MessageDraft draft) {
+    if (draft.orderingKey() != null) {
+      LastDecision.await();
+    }
     CompletableFuture<SendReceipt> stored = new CompletableFuture<>();
     try {
       CompletableFuture<?> unused =
@@ -45,33 +47,8 @@ public record PlainSender(SharedClient client) {
     return stored;
   }
 
-  /**
-   * Sends the messages of a transaction that has already committed, so a failed send cannot roll it
-   * back. If a send fails while no name server is reachable, the remaining messages fail at once
-   * instead of each waiting for the timeout.
-   *
-   * @param lost notified of each message that is not known to be stored
-   */
-  void sendAfterCommit(
-      List<MessageDraft> drafts, BiConsumer<MessageDraft, SendFailedException> lost) {
-    ClientException outage = null;
-    for (MessageDraft draft : drafts) {
-      if (outage != null) {
-        lost.accept(draft, failed(draft, outage));
-        continue;
-      }
-      try {
-        send(draft);
-      } catch (SendFailedException e) {
-        lost.accept(draft, e);
-        if (e.getCause() instanceof ClientException cause && client.wire().isCutOff()) {
-          outage = cause;
-        }
-      }
-    }
-  }
-
   public Received request(MessageDraft request, Duration timeout) {
+    LastDecision.await();
     try {
       Received reply =
           client.wire().request(FailureNotices.acceptNotices(request.outgoing()), timeout);

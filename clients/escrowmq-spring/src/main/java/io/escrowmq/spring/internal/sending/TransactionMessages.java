@@ -5,7 +5,7 @@ import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.SilentRollbackDetector;
 import java.sql.SQLException;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
@@ -19,6 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class TransactionMessages implements TransactionSynchronization {
 
   private static final Logger log = LoggerFactory.getLogger(TransactionMessages.class);
+  private static final AtomicBoolean WARNED = new AtomicBoolean();
 
   private final CommitPath path;
   private final CommitPath.Participant participant;
@@ -30,23 +31,25 @@ public final class TransactionMessages implements TransactionSynchronization {
     this.participant = path.join();
   }
 
-  /** Returns the messages that the current transaction has sent through a path. */
-  public static Optional<TransactionMessages> find(CommitPath path) {
-    for (TransactionSynchronization callback :
-        TransactionSynchronizationManager.getSynchronizations()) {
-      if (callback instanceof TransactionMessages messages && messages.path.equals(path)) {
-        return Optional.of(messages);
-      }
-    }
-    return Optional.empty();
+  /** Returns the current transaction's messages for a path, which joins at the first call. */
+  public static TransactionMessages of(CommitPath path) {
+    return CurrentTransaction.callback(TransactionMessages.class, it -> it.path.equals(path))
+        .orElseGet(() -> begin(path));
   }
 
-  /** Like {@link #find}, but makes the path join the current transaction if necessary. */
-  public static TransactionMessages of(CommitPath path) {
-    return find(path).orElseGet(() -> begin(path));
+  /** Whether earlier messages reveal the commit of a manager that is not watched. */
+  public static boolean isCompleted(CommitPath path) {
+    return CurrentTransaction.callback(
+            TransactionMessages.class, it -> it.completed && it.path.equals(path))
+        .isPresent();
   }
 
   private static TransactionMessages begin(CommitPath path) {
+    if (CurrentTransaction.find().isEmpty() && !WARNED.getAndSet(true)) {
+      log.warn(
+          "Messages may be lost after a caught deadlock or in a callback, because a transaction manager"
+              + " is not watched. Declare the manager and WatchedTransactions as beans");
+    }
     TransactionMessages begun = new TransactionMessages(path);
     TransactionSynchronizationManager.registerSynchronization(begun);
     SilentRollbackDetector.require();
@@ -54,26 +57,19 @@ public final class TransactionMessages implements TransactionSynchronization {
     return begun;
   }
 
-  public boolean isCompleted() {
-    return completed;
-  }
-
-  public void add(MessageDraft message) {
-    participant.add(message);
-    prepareIfCommitting();
-  }
-
-  public String addForId(MessageDraft message) {
-    String id = participant.addForId(message);
-    prepareIfCommitting();
-    return id;
-  }
-
-  /** JPA calls entity listeners during its flush, when no further callback precedes the commit. */
-  private void prepareIfCommitting() {
+  /** Adds a message, and returns its id if that is needed, or else an empty text. */
+  public String add(MessageDraft message, boolean needsId) {
+    String id = "";
+    if (needsId) {
+      id = participant.addForId(message);
+    } else {
+      participant.add(message);
+    }
+    // JPA calls entity listeners during its flush, after the last callback of Spring.
     if (committing) {
       participant.prepare();
     }
+    return id;
   }
 
   private void prepare() {

@@ -1,12 +1,22 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -17,54 +27,123 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class CurrentTransaction implements TransactionSynchronization, PriorityOrdered {
 
-  private final Set<Object> resources;
-  private final boolean global;
+  private static final Logger log = LoggerFactory.getLogger(CurrentTransaction.class);
+
+  /** The innermost transaction in its after-completion callbacks, where Spring has forgotten it. */
+  private static final ThreadLocal<@Nullable CurrentTransaction> COMPLETING = new ThreadLocal<>();
+
+  private final TransactionExecution execution;
+  private final @Nullable PlatformTransactionManager jta;
+  private final IdentityHashMap<Object, Boolean> boundBefore;
+  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Optional<JpaTransaction> jpa;
   private final List<FinalCallback> finalCallbacks = new ArrayList<>();
-  private Phase phase = Phase.OPEN;
+  private @Nullable CurrentTransaction outer;
+  private boolean committing;
+  private boolean completed;
 
-  private enum Phase {
+  /** Whether the connection may still have the writes of a failed commit or rollback. */
+  private boolean inDoubt;
+
+  /** The position of the calling code relative to a transaction. */
+  public enum Phase {
+    NONE,
     OPEN,
-    /** All before-commit callbacks have run; JPA may still flush rows and call entity listeners. */
-    COMMITTING,
-    OVER
+    /** In an after-commit callback, whose exception would look like a failed commit. */
+    AFTER_COMMIT,
+    /** In an after-completion callback, or in a post-commit listener of a JPA provider. */
+    AFTER_COMPLETION,
+    /**
+     * In a {@code @Transactional} method that an after-completion callback has called. Spring joins
+     * the completed transaction, and runs the callbacks of a commit without committing.
+     */
+    REJOINED
   }
 
   /**
    * Creates the state of a transaction that has just begun.
    *
-   * @param resources the resources that its manager bound to the thread, compared by identity
-   * @param global whether databases enlist in the transaction automatically (JTA)
+   * @param jta the manager, if databases enlist in its transactions automatically
+   * @param boundBefore the thread's earlier resources, and whether an outer transaction has each
    */
-  public CurrentTransaction(Set<Object> resources, boolean global) {
-    this.resources = resources;
-    this.global = global;
-    this.jpa = global ? Optional.empty() : JpaTransaction.among(resources);
+  public CurrentTransaction(
+      TransactionExecution execution,
+      @Nullable PlatformTransactionManager jta,
+      IdentityHashMap<Object, Boolean> boundBefore) {
+    this.execution = execution;
+    this.jta = jta;
+    this.boundBefore = boundBefore;
+    resources.addAll(TransactionSynchronizationManager.getResourceMap().values());
+    resources.removeIf(resource -> boundBefore.getOrDefault(resource, false));
+    this.jpa = jta == null ? JpaTransaction.among(resources) : Optional.empty();
   }
 
   /**
-   * Returns whether this thread has a transaction that can still commit writes. False in a
-   * read-only transaction, in after-commit and after-completion callbacks, and in the post-commit
-   * listeners of a JPA provider, although Spring still reports an active transaction there.
+   * Returns the phase of this thread.
+   *
+   * @param bound the thread-bound resource of the messaging database
    */
-  public static boolean canCommitWrites() {
-    return TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive()
-        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-        && find().map(CurrentTransaction::isOpen).orElse(true);
+  public static Phase phase(@Nullable Object bound) {
+    boolean reported = TransactionSynchronizationManager.isActualTransactionActive();
+    if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+      return reported || completing(null).isPresent() ? Phase.AFTER_COMPLETION : Phase.NONE;
+    }
+    return reported
+        ? find()
+            .map(CurrentTransaction::ownPhase)
+            .orElseGet(() -> completing(bound).isPresent() ? Phase.REJOINED : Phase.OPEN)
+        : Phase.NONE;
   }
 
-  private boolean isOpen() {
-    return phase != Phase.OVER && jpa.map(JpaTransaction::isActive).orElse(true);
+  private Phase ownPhase() {
+    if (completed) {
+      return Phase.AFTER_COMMIT;
+    }
+    return jpa.map(JpaTransaction::isActive).orElse(true) ? Phase.OPEN : Phase.AFTER_COMPLETION;
+  }
+
+  /** Returns the completing transaction that has bound a resource; for null, the innermost one. */
+  private static Optional<CurrentTransaction> completing(@Nullable Object resource) {
+    for (CurrentTransaction it = COMPLETING.get(); it != null; it = it.outer) {
+      if (!it.execution.isCompleted() && (resource == null || it.hasBound(resource))) {
+        return Optional.of(it);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasBound(Object resource) {
+    return resources.contains(resource) && !boundBefore.containsKey(resource);
+  }
+
+  /** Frees a connection for another transaction; false if its transaction may still be open. */
+  static boolean reclaim(ConnectionHolder holder) throws SQLException {
+    Connection connection = holder.getConnection();
+    if (connection.getAutoCommit()) {
+      return true;
+    }
+    Optional<CurrentTransaction> ended =
+        find()
+            .filter(it -> it.hasBound(holder) && it.ownPhase() != Phase.OPEN)
+            .or(() -> completing(holder));
+    if (ended.isPresent() && (ended.get().inDoubt || connection.isReadOnly())) {
+      connection.rollback();
+      ended.get().inDoubt = false;
+    }
+    return ended.isPresent();
   }
 
   /** Returns the current transaction; empty if there is none, or if its manager is not watched. */
   public static Optional<CurrentTransaction> find() {
+    return callback(CurrentTransaction.class, any -> true);
+  }
+
+  /** Returns the first matching callback of the current transaction. */
+  public static <T> Optional<T> callback(Class<T> type, Predicate<T> filter) {
     if (TransactionSynchronizationManager.isSynchronizationActive()) {
-      for (TransactionSynchronization callback :
-          TransactionSynchronizationManager.getSynchronizations()) {
-        if (callback instanceof CurrentTransaction found) {
-          return Optional.of(found);
+      for (Object callback : TransactionSynchronizationManager.getSynchronizations()) {
+        if (type.isInstance(callback) && filter.test(type.cast(callback))) {
+          return Optional.of(type.cast(callback));
         }
       }
     }
@@ -73,12 +152,12 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   /** Returns whether the transaction commits the given thread-bound resource. */
   boolean commits(@Nullable Object resource) {
-    return global || (resource != null && resources.contains(resource));
+    return isGlobal() || (resource != null && resources.contains(resource));
   }
 
   /** Returns whether this is a JTA transaction. */
   public boolean isGlobal() {
-    return global;
+    return jta != null;
   }
 
   /** Returns whether a JPA provider runs the commit, and may call the application during it. */
@@ -86,9 +165,35 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return jpa.isPresent();
   }
 
-  /** Returns whether the transaction has completed, so that nothing can join it any more. */
-  public boolean isCompleted() {
-    return phase == Phase.OVER;
+  /** Schedules a check after JPA's final flush; false if no such check follows. */
+  boolean runAfterFlush(Runnable check) {
+    return jpa.filter(it -> it.runAfterFlush(check)).isPresent();
+  }
+
+  /** Lets a check fail the commit, even if the commit is in progress. */
+  static void veto(Runnable check) {
+    CurrentTransaction transaction = find().filter(it -> it.committing).orElse(null);
+    if (transaction == null) {
+      runBeforeCommit(check);
+    } else if (transaction.ownPhase() == Phase.OPEN && !transaction.runAfterFlush(check)) {
+      transaction.abort();
+    }
+  }
+
+  /** Fails a commit that no callback precedes. Only JTA still heeds a rollback-only mark. */
+  private void abort() {
+    if (jta != null) {
+      jta.rollback(jta.getTransaction(null));
+    }
+    for (Object resource : resources) {
+      if (resource instanceof ConnectionHolder holder && hasBound(holder)) {
+        try (Connection connection = holder.getConnection()) {
+          connection.rollback();
+        } catch (SQLException e) {
+          log.debug("The connection of a vetoed transaction is already broken", e);
+        }
+      }
+    }
   }
 
   /**
@@ -97,7 +202,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
    */
   public static void runBeforeCommit(Runnable action) {
     CurrentTransaction transaction = find().orElse(null);
-    if (transaction != null && transaction.phase == Phase.COMMITTING) {
+    if (transaction != null && transaction.committing && !transaction.completed) {
       action.run();
       return;
     }
@@ -106,7 +211,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
       transaction.finalCallbacks.add(callback);
     }
     // A JTA transaction has released its connections when its manager announces the commit.
-    if (transaction == null || transaction.global) {
+    if (transaction == null || transaction.isGlobal()) {
       TransactionSynchronizationManager.registerSynchronization(callback);
     }
   }
@@ -130,7 +235,8 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   /** Called just before the manager commits. An exception thrown here causes a rollback. */
   public void committing() {
-    phase = Phase.COMMITTING;
+    committing = true;
+    jpa.ifPresent(JpaTransaction::watchFlush);
     finalCallbacks.forEach(callback -> callback.beforeCommit(false));
   }
 
@@ -144,12 +250,28 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
   }
 
   @Override
+  public void beforeCommit(boolean readOnly) {
+    inDoubt = true;
+  }
+
+  @Override
   public void afterCommit() {
-    phase = Phase.OVER;
+    completed = true;
+    inDoubt = false;
   }
 
   @Override
   public void afterCompletion(int status) {
-    phase = Phase.OVER;
+    completed = true;
+    inDoubt |= status == STATUS_UNKNOWN;
+    outer = completing(null).orElse(null);
+    COMPLETING.set(this);
+  }
+
+  /** Releases a transaction after its last callback. Spring omits this call after some failures. */
+  public static void release(TransactionExecution execution) {
+    completing(null)
+        .filter(it -> it.execution.equals(execution))
+        .ifPresent(it -> COMPLETING.set(it.outer));
   }
 }

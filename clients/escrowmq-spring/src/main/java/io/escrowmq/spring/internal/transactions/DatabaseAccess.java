@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.transactions;
 
+import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.SqlErrors;
@@ -96,6 +97,19 @@ public final class DatabaseAccess {
     }
   }
 
+  public Phase phase() {
+    return CurrentTransaction.phase(TransactionSynchronizationManager.getResource(target(source)));
+  }
+
+  /**
+   * Writes in the current transaction if it is open, and otherwise in an {@link OwnTransaction}.
+   */
+  public <T> T write(Action<T> action) throws SQLException {
+    return phase() == Phase.OPEN
+        ? inTransaction(action)
+        : new OwnTransaction<>(action).run(target(source));
+  }
+
   /**
    * Runs an action within the current transaction.
    *
@@ -186,7 +200,7 @@ public final class DatabaseAccess {
    * hold all connections of the pool, and otherwise the first tenant.
    */
   public <T> T inspect(Action<T> query) throws SQLException {
-    if (CurrentTransaction.canCommitWrites()) {
+    if (phase() == Phase.OPEN) {
       return inTransaction(query);
     }
     return tenants().values().stream()

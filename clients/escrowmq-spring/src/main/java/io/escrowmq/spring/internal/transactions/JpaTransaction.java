@@ -1,7 +1,11 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -20,8 +24,12 @@ final class JpaTransaction {
       method("jakarta.persistence.EntityManager", "getTransaction");
   private static final @Nullable Method IS_ACTIVE =
       method("jakarta.persistence.EntityTransaction", "isActive");
+  private static final @Nullable Method REGISTER =
+      method("org.hibernate.Transaction", "registerSynchronization");
 
   private final @Nullable Object transaction;
+  private final List<Runnable> checks = new ArrayList<>();
+  private boolean flushing;
 
   private JpaTransaction(@Nullable Object transaction) {
     this.transaction = transaction;
@@ -45,6 +53,32 @@ final class JpaTransaction {
     return Boolean.TRUE.equals(call(IS_ACTIVE, transaction));
   }
 
+  /** Registers a callback between Hibernate's final flush and its commit. JPA itself has none. */
+  void watchFlush() {
+    if (REGISTER != null && REGISTER.getDeclaringClass().isInstance(transaction)) {
+      Class<?>[] types = REGISTER.getParameterTypes();
+      InvocationHandler callback =
+          (proxy, method, arguments) -> {
+            if (method.getName().equals("beforeCompletion")) {
+              flushing = false;
+              checks.forEach(Runnable::run);
+            }
+            return method.getDeclaringClass() == Object.class
+                ? method.invoke(this, arguments)
+                : null;
+          };
+      ReflectionUtils.invokeMethod(
+          REGISTER,
+          transaction,
+          Proxy.newProxyInstance(types[0].getClassLoader(), types, callback));
+      flushing = true;
+    }
+  }
+
+  boolean runAfterFlush(Runnable check) {
+    return flushing && checks.add(check);
+  }
+
   private static @Nullable Object call(@Nullable Method method, @Nullable Object target) {
     try {
       return method == null || target == null ? null : ReflectionUtils.invokeMethod(method, target);
@@ -58,7 +92,8 @@ final class JpaTransaction {
     ClassLoader loader = JpaTransaction.class.getClassLoader();
     return ClassUtils.isPresent("jakarta.persistence.EntityManager", loader)
             && ClassUtils.isPresent(type, loader)
-        ? ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(type, loader), name)
+        ? ClassUtils.getMethodIfAvailable(
+            ClassUtils.resolveClassName(type, loader), name, (Class<?>[]) null)
         : null;
   }
 }

@@ -79,7 +79,7 @@ public record MethodTransaction(
    * sent after this method returns, so the work must be committed by then.
    */
   public <T> T runAlone(Work<T> work) throws Exception {
-    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+    if (database.phase() == CurrentTransaction.Phase.NONE) {
       return run(work);
     }
     DefaultTransactionDefinition own = new DefaultTransactionDefinition(definition);

@@ -2,19 +2,24 @@ package io.escrowmq.spring.internal.transactions;
 
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PostgresTransactionMark;
+import io.escrowmq.tables.internal.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -38,36 +43,61 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   private static final String SAVEPOINT = "savepoint escrowmq_unbroken";
 
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
-  private final Set<ConnectionHolder> withSavepoint =
-      Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Connection> withSavepoint = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<LazyTarget> lazyTargets = new HashSet<>();
   private boolean required;
 
   private SilentRollbackDetector() {}
 
   /**
-   * Called when a read-write transaction has begun. On MariaDB and MySQL, sets the savepoint whose
-   * absence later reveals a rollback. A lazy connection proxy is skipped, because a statement would
-   * make the proxy acquire a connection.
+   * Called when a transaction has begun. On MariaDB and MySQL, sets the savepoint whose absence
+   * later reveals a rollback; behind a lazy connection proxy, before the first statement.
    */
-  public static void onBegin() {
-    for (ConnectionHolder holder : connections(CurrentTransaction.find())) {
-      try {
-        Connection connection = holder.getConnection();
-        if (connection instanceof ConnectionProxy) {
-          continue;
-        }
-        if (PooledConnections.correctAutoCommit(connection)) {
-          connection.setAutoCommit(false);
-        }
-        // In a listener or step, the inbox or step row reveals a rollback.
-        if (!MethodTransaction.isBeginning() && restartsSilently(connection)) {
-          current().setSavepoint(holder);
-        }
-      } catch (SQLException e) {
-        // The failure is only logged, because Spring would leave the transaction open if this
-        // callback threw.
-        log.warn("A deadlock that the application catches in this transaction is not detected", e);
+  public static void onBegin(boolean readOnly) {
+    connections(CurrentTransaction.find())
+        .forEach((source, holder) -> {
+          try {
+            if (!readOnly || source instanceof LazyConnectionDataSourceProxy) {
+              onBegin(source, holder, readOnly);
+            }
+          } catch (SQLException | RuntimeException e) {
+            // The failure is only logged, because Spring would leave the transaction open if this
+            // callback threw.
+            log.warn(
+                "A deadlock that the application catches in this transaction is not detected", e);
+          }
+        });
+  }
+
+  private static void onBegin(Object key, ConnectionHolder holder, boolean readOnly)
+      throws SQLException {
+    // In a listener or step, the inbox or step row reveals a rollback.
+    boolean needed = !readOnly && !MethodTransaction.isBeginning();
+    Connection connection = holder.getConnection();
+    if (connection instanceof ConnectionProxy
+        && key instanceof DataSource source
+        && source.isWrapperFor(LazyConnectionDataSourceProxy.class)) {
+      // Also if not needed, because an open EntityManager keeps its connection for later
+      // transactions.
+      LazyTarget target = LazyTarget.of(source.unwrap(LazyConnectionDataSourceProxy.class));
+      if (needed) {
+        current().lazyTargets.add(target);
       }
+    } else if (!readOnly) {
+      if (PooledConnections.correctAutoCommit(connection)) {
+        connection.setAutoCommit(false);
+      }
+      if (needed && restartsSilently(connection)) {
+        current().setSavepoint(connection);
+      }
+    }
+  }
+
+  static void beforeStatement(LazyTarget source, Connection connection) throws SQLException {
+    SilentRollbackDetector detector =
+        find().filter(it -> it.lazyTargets.contains(source)).orElse(null);
+    if (detector != null && !detector.withSavepoint.contains(connection)) {
+      detector.setSavepoint(connection);
     }
   }
 
@@ -87,9 +117,9 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
     if (TransactionSynchronizationManager.isSynchronizationActive()
         && (hasApplicationCallbacks() || find().filter(it -> it.required).isPresent())) {
       SilentRollbackDetector verifier = current();
-      for (ConnectionHolder holder : connections(verifier.transaction)) {
+      for (ConnectionHolder holder : connections(verifier.transaction).values()) {
         if (restartsSilently(holder.getConnection())) {
-          verifier.setSavepoint(holder);
+          verifier.setSavepoint(holder.getConnection());
         }
       }
       verifier.schedule();
@@ -97,10 +127,7 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   }
 
   private static Optional<SilentRollbackDetector> find() {
-    return TransactionSynchronizationManager.getSynchronizations().stream()
-        .filter(SilentRollbackDetector.class::isInstance)
-        .map(SilentRollbackDetector.class::cast)
-        .findFirst();
+    return CurrentTransaction.callback(SilentRollbackDetector.class, any -> true);
   }
 
   private static SilentRollbackDetector current() {
@@ -115,31 +142,36 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   private void schedule() {
     if (!required) {
       required = true;
-      CurrentTransaction.runBeforeCommit(this::verify);
+      CurrentTransaction.runBeforeCommit(
+          () -> verify(transaction.filter(it -> it.runAfterFlush(() -> verify(true))).isEmpty()));
     }
   }
 
-  private void setSavepoint(ConnectionHolder holder) throws SQLException {
-    execute(holder.getConnection(), SAVEPOINT);
-    withSavepoint.add(holder);
+  private void setSavepoint(Connection connection) throws SQLException {
+    if (!connection.getAutoCommit()) {
+      withSavepoint.add(DataSourceUtils.getTargetConnection(connection));
+      execute(connection, SAVEPOINT);
+    }
   }
 
   /**
    * Throws {@link IllegalStateException} if the database has already ended the transaction. A
    * {@code TransactionException} would be wrong here: Spring would take it for a failed commit,
    * skip the rollback, and then commit by restoring auto-commit.
+   *
+   * @param last false if the check is repeated after JPA's final flush
    */
-  private void verify() {
-    for (ConnectionHolder holder : connections(transaction)) {
+  private void verify(boolean last) {
+    for (ConnectionHolder holder : connections(transaction).values()) {
       if (holder.isRollbackOnly()) {
         throw new IllegalStateException(
             "the transaction was marked as rollback-only during its commit, and is rolled back");
       }
       try {
         Connection connection = holder.getConnection();
-        if (withSavepoint.remove(holder)) {
+        if (last && withSavepoint.contains(DataSourceUtils.getTargetConnection(connection))) {
           execute(connection, "release " + SAVEPOINT);
-        } else if (product(connection).contains("postgres")
+        } else if (Dialect.of(connection) == Dialect.POSTGRESQL
             && PostgresTransactionMark.mayBeAborted(connection)) {
           execute(connection, "select 1");
         }
@@ -162,24 +194,23 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
                 || callback instanceof SilentRollbackDetector));
   }
 
-  /** Returns the JDBC connections that the current transaction commits. */
-  private static List<ConnectionHolder> connections(Optional<CurrentTransaction> transaction) {
-    return TransactionSynchronizationManager.getResourceMap().values().stream()
-        .filter(ConnectionHolder.class::isInstance)
-        .map(ConnectionHolder.class::cast)
-        .filter(holder -> holder.getConnectionHandle() != null)
-        .filter(holder -> transaction.map(it -> it.commits(holder)).orElse(true))
-        .toList();
+  /** Returns the JDBC connections that the current transaction commits, by their data source. */
+  private static Map<Object, ConnectionHolder> connections(
+      Optional<CurrentTransaction> transaction) {
+    Map<Object, ConnectionHolder> found = new HashMap<>();
+    TransactionSynchronizationManager.getResourceMap()
+        .forEach((source, resource) -> {
+          if (resource instanceof ConnectionHolder holder
+              && holder.getConnectionHandle() != null
+              && transaction.map(it -> it.commits(holder)).orElse(true)) {
+            found.put(source, holder);
+          }
+        });
+    return found;
   }
 
-  private static boolean restartsSilently(Connection connection) throws SQLException {
-    String product = product(connection);
-    return (product.contains("mariadb") || product.contains("mysql"))
-        && !connection.getAutoCommit();
-  }
-
-  private static String product(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+  static boolean restartsSilently(Connection connection) throws SQLException {
+    return Dialect.of(connection) == Dialect.MYSQL;
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {

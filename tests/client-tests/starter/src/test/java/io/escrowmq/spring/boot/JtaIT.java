@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.saga.Saga;
@@ -12,6 +13,7 @@ import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -77,6 +80,25 @@ class JtaIT {
         }
       }
     };
+  }
+
+  /** Runs an action where a JPA provider would flush. */
+  private static void duringCommit(Runnable action) {
+    Synchronization callback =
+        new Synchronization() {
+          @Override
+          public void beforeCompletion() {
+            action.run();
+          }
+
+          @Override
+          public void afterCompletion(int status) {}
+        };
+    try {
+      manager.getTransaction().registerSynchronization(callback);
+    } catch (SystemException | RollbackException e) {
+      throw new AssertionError(e);
+    }
   }
 
   static class Notes {
@@ -129,6 +151,14 @@ class JtaIT {
               }
             });
           }
+
+          assertThatThrownBy(() ->
+                  global.executeWithoutResult(status -> {
+                    notes.write("vetoed");
+                    duringCommit(() ->
+                        assertThatThrownBy(() -> context.getBean(Sagas.class).start(NOTE, "", "")));
+                  }))
+              .isInstanceOf(UnexpectedRollbackException.class);
 
           await().atMost(Duration.ofMinutes(1)).until(() -> notes.ends.size() >= 2);
           assertThat(notes.ends).isEqualTo(Map.of("kept", true, "refused", false));

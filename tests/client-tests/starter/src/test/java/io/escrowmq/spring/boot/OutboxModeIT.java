@@ -73,7 +73,9 @@ class OutboxModeIT {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=" + server.address(), "escrowmq.client.transactions=outbox")
+            "escrowmq.client.servers=" + server.address(),
+            "escrowmq.client.transactions=outbox",
+            "escrowmq.client.send.without-transaction=refuse")
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .withUserConfiguration(Notes.class)
@@ -90,9 +92,16 @@ class OutboxModeIT {
                     .containsExactlyInAnyOrder("step kept", "end 2");
                 assertThat(relay.status().sentMessages()).isEqualTo(3);
               });
+          Sagas sagas = context.getBean(Sagas.class);
+          assertThatThrownBy(() -> sagas.start(NOTE, "n-2", "refused"))
+              .hasMessageContaining("without a transaction");
+          assertThat(sagas.startAndAwait(NOTE, "n-3", "awaited", Duration.ofMinutes(1)))
+              .isPresent();
 
           new JdbcTemplate(source).execute("drop table escrow_inbox");
-          context.getBean(EscrowTemplate.class).send("relayed-log", "without an inbox");
+          new TransactionTemplate(manager)
+              .executeWithoutResult(status ->
+                  context.getBean(EscrowTemplate.class).send("relayed-log", "without an inbox"));
           await()
               .atMost(Duration.ofMinutes(1))
               .untilAsserted(() ->

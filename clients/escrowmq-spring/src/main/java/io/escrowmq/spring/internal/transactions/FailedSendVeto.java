@@ -1,0 +1,73 @@
+package io.escrowmq.spring.internal.transactions;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Prevents the commit of a transaction in which a send has failed, because an application that
+ * catches the exception would commit its changes without their message. A rollback to an earlier
+ * Spring savepoint withdraws the veto. Confined to the transaction's thread.
+ */
+public final class FailedSendVeto implements TransactionSynchronization {
+
+  private final RuntimeException failure;
+  private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
+  private boolean withdrawn;
+
+  private FailedSendVeto(RuntimeException failure) {
+    this.failure = failure;
+  }
+
+  /**
+   * Runs a public call, and vetoes the current read-write transaction if the call throws.
+   *
+   * @param refusal creates the exception of the commit from a text and a cause
+   */
+  public static <T> T guard(
+      Supplier<T> call, BiFunction<String, Throwable, RuntimeException> refusal) {
+    try {
+      return call.get();
+    } catch (Exception | Error e) { // any exception of a converter or an interceptor
+      if (TransactionSynchronizationManager.isActualTransactionActive()
+          && TransactionSynchronizationManager.isSynchronizationActive()
+          && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        String text = "the transaction must not commit, because one of its sends has failed: ";
+        FailedSendVeto veto = new FailedSendVeto(refusal.apply(text + e.getMessage(), e));
+        TransactionSynchronizationManager.registerSynchronization(veto);
+        CurrentTransaction.veto(veto::enforce);
+      }
+      throw e;
+    }
+  }
+
+  /** Like {@link #guard}, for a call without a result. */
+  public static void run(Runnable call, BiFunction<String, Throwable, RuntimeException> refusal) {
+    guard(
+        () -> {
+          call.run();
+          return call;
+        },
+        refusal);
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    laterSavepoints.add(savepoint);
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    withdrawn |= !laterSavepoints.contains(savepoint);
+  }
+
+  private void enforce() {
+    if (!withdrawn) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,287 @@
+package io.escrowmq.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.messaging.converter.ByteArrayMessageConverter;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** In the mode outbox, a send without an open transaction commits a row, even on a pool of one. */
+@ExtendWith(TestServer.class)
+class CallbackSendsIT {
+
+  private final HikariDataSource pool = new HikariDataSource();
+  private final LocalContainerEntityManagerFactoryBean entities =
+      new LocalContainerEntityManagerFactoryBean();
+  private TestServer.Running running;
+  private JdbcTemplate observer;
+
+  @BeforeEach
+  void createTables(TestServer.Running server) throws SQLException {
+    running = server;
+    pool.setJdbcUrl(server.postgres().url("c" + UUID.randomUUID().toString().replace("-", "")));
+    pool.setMaximumPoolSize(1);
+    observer = new JdbcTemplate(new DriverManagerDataSource(pool.getJdbcUrl()));
+    SendingApplication.withTables(new BusinessDatabase(observer.getDataSource()));
+    observer.execute(
+        """
+        create table written (id serial, text text);
+        create function record() returns trigger language plpgsql as
+          $$ begin insert into written (text) values (convert_from(new.body, 'UTF8')); return new; end $$;
+        create trigger record after insert on escrow_outbox for each row execute function record()
+        """);
+  }
+
+  @AfterEach
+  void close() {
+    entities.destroy();
+    pool.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, false", "false, true, true", "true, true, false", "true, false, true"})
+  void everyCallbackWritesARow(boolean jpa, boolean autoCommit, boolean lazy) {
+    pool.setAutoCommit(autoCommit);
+    DataSource source = lazy ? new LazyConnectionDataSourceProxy(pool) : pool;
+    try (SendingApplication bank =
+        application(source, jpa ? jpa(source) : new DataSourceTransactionManager(source))) {
+      // The second send follows a joined method, which clears Spring's record of the transaction.
+      List<Consumer<String>> senders =
+          List.of(
+              text -> bank.commit(() -> bank.send(text)),
+              bank::send,
+              text -> bank.to(bank.name).sendAsync(text).join());
+      List<String> expected = new ArrayList<>();
+      Runnable callback =
+          () ->
+              senders.forEach(sender -> {
+                String text = "notice " + expected.size();
+                expected.add(text);
+                sender.accept(text);
+              });
+      for (String end : List.of("commit", "rollback", "read-only")) {
+        TransactionTemplate outer =
+            new TransactionTemplate(bank.transaction.getTransactionManager());
+        outer.setReadOnly(end.equals("read-only"));
+        outer.executeWithoutResult(status -> {
+          bank.sql.execute("select 1");
+          afterCommit(callback);
+          afterCompletion(callback);
+          if (end.equals("rollback")) {
+            bank.send("rolled back");
+            status.setRollbackOnly();
+          }
+        });
+      }
+
+      assertThat(written()).hasSize(15).isEqualTo(expected);
+      assertThat(bank.delivered()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void aCallbackOfAReplicaWritesToThePrimary() {
+    LazyConnectionDataSourceProxy source = new LazyConnectionDataSourceProxy(pool);
+    source.setReadOnlyDataSource(
+        new DriverManagerDataSource(
+            pool.getJdbcUrl() + "&options=-c%20default_transaction_read_only=on"));
+    try (SendingApplication bank = application(source, new DataSourceTransactionManager(source))) {
+      bank.transaction.setReadOnly(true);
+      bank.commit(() -> {
+        assertThat(bank.sql.queryForObject("show transaction_read_only", String.class))
+            .isEqualTo("on");
+        afterCompletion(() -> bank.send("viewed"));
+      });
+
+      assertThat(written()).containsExactly("viewed");
+    }
+  }
+
+  /** After this exception, Spring reports a rollback without making one. */
+  @Test
+  void aCallbackDoesNotCommitTheWritesOfAFailedCommit() {
+    try (SendingApplication bank =
+        application(
+            pool,
+            beforeCommit(() -> {
+              throw new UnexpectedRollbackException("of another transaction");
+            }))) {
+      assertThatThrownBy(() ->
+              bank.commit(() -> {
+                bank.send("payment");
+                afterCompletion(() -> bank.send("failed"));
+              }))
+          .isInstanceOf(UnexpectedRollbackException.class);
+
+      assertThat(written()).containsExactly("failed");
+    }
+  }
+
+  @Test
+  void aCallbackOfAnotherDatabaseDoesNotCommitTheOuterTransaction() {
+    pool.setMaximumPoolSize(2);
+    PlatformTransactionManager other = new DataSourceTransactionManager(observer.getDataSource());
+    new WatchedTransactions().postProcessBeforeInitialization(other, "other");
+    try (SendingApplication bank = application(pool, jpa(pool))) {
+      bank.transaction.executeWithoutResult(status -> {
+        bank.send("outer");
+        new TransactionTemplate(other)
+            .executeWithoutResult(inner ->
+                afterCompletion(() -> {
+                  bank.send("own");
+                  bank.commit(() -> bank.send("joins the outer"));
+                }));
+        status.setRollbackOnly();
+      });
+
+      assertThat(written()).containsExactly("own");
+    }
+  }
+
+  /** Like the final flush of a JPA provider other than Hibernate. */
+  @Test
+  void aFailureAfterTheLastCallbackFailsTheCommit() {
+    List<Runnable> flush = new ArrayList<>();
+    try (SendingApplication bank =
+        application(pool, beforeCommit(() -> flush.forEach(Runnable::run)))) {
+      flush.add(() -> assertThatThrownBy(() -> FailingSend.KEYS.call(bank.outbox, bank.name)));
+
+      assertThatThrownBy(() -> bank.commit(() -> bank.send("payment")))
+          .hasStackTraceContaining("closed");
+      assertThat(written()).isEmpty();
+    }
+  }
+
+  @Test
+  void aReceiptWithAnOffsetAndAnUnwritableRowUseTheBroker() {
+    try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
+      List<SendReceipt> receipts = new ArrayList<>();
+      bank.commit(() ->
+          afterCompletion(() -> {
+            receipts.add(bank.to(bank.name).sendForReceipt("receipt"));
+            bank.to(bank.name).header("note", "\0").send("no row");
+          }));
+
+      assertThat(receipts.get(0).place()).isPresent();
+      assertThat(written()).isEmpty();
+      assertThat(bank.delivered()).containsExactly("receipt", "no row");
+    }
+  }
+
+  @Test
+  void theSettingDecidesOnlyWithoutATransaction() {
+    PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+    new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
+    for (WithoutTransaction setting : WithoutTransaction.values()) {
+      try (Outbox outbox =
+          Outboxes.create(
+              ServerAddress.of(running.address()),
+              settings(TransactionMode.OUTBOX, setting),
+              Optional.of(new BusinessDatabase(pool)))) {
+        OutgoingMessage message =
+            new EscrowTemplate(outbox, new ByteArrayMessageConverter()).to("unbound");
+        if (setting == WithoutTransaction.REFUSE) {
+          new TransactionTemplate(manager)
+              .executeWithoutResult(status -> afterCompletion(() -> message.send("callback")));
+          assertThatThrownBy(() -> message.send("x")).hasMessageContaining("without a transaction");
+          assertThatThrownBy(() -> message.sendAsync("x").join())
+              .hasMessageContaining("without a transaction");
+        } else {
+          message.send(setting.name());
+          assertThat(message.sendForReceipt("receipt").place()).isPresent();
+        }
+      }
+    }
+
+    assertThat(written()).containsExactly("OUTBOX", "callback");
+    assertThatThrownBy(() -> settings(TransactionMode.HALF, WithoutTransaction.OUTBOX))
+        .isInstanceOf(SetupException.class);
+  }
+
+  private static OutboxSettings settings(TransactionMode mode, WithoutTransaction setting) {
+    return new OutboxSettings(
+        Optional.of("unbound"),
+        mode,
+        Duration.ofSeconds(8),
+        false,
+        Optional.empty(),
+        true,
+        setting);
+  }
+
+  private List<String> written() {
+    return observer.queryForList("select text from written order by id", String.class);
+  }
+
+  private SendingApplication application(DataSource source, PlatformTransactionManager manager) {
+    return new SendingApplication(
+        running, TransactionMode.OUTBOX, new BusinessDatabase(source), manager);
+  }
+
+  private PlatformTransactionManager jpa(DataSource source) {
+    entities.setDataSource(source);
+    entities.setManagedTypes(PersistenceManagedTypes.of());
+    entities.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+    entities.afterPropertiesSet();
+    return new JpaTransactionManager(entities.getObject());
+  }
+
+  private PlatformTransactionManager beforeCommit(Runnable action) {
+    return new DataSourceTransactionManager(pool) {
+      @Override
+      protected void doCommit(DefaultTransactionStatus status) {
+        action.run();
+        super.doCommit(status);
+      }
+    };
+  }
+
+  private static void afterCommit(Runnable action) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+        });
+  }
+
+  static void afterCompletion(Runnable action) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            action.run();
+          }
+        });
+  }
+}
