@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.transfer;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.KafkaModule;
@@ -53,7 +54,11 @@ final class TransferSides implements AutoCloseable {
   }
 
   RunningSide start(String name) throws Exception {
-    BankLedger ledger = new BankLedger(own(database.newPool("bank_" + name.replace('-', '_'))));
+    HikariDataSource pool = own(database.newPool("bank_" + name.replace('-', '_')));
+    if (name.endsWith("-shared")) {
+      pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // MySQL's default shares nothing
+    }
+    BankLedger ledger = new BankLedger(pool);
     if (name.equals("local")) {
       TransferService direct =
           transfer -> {

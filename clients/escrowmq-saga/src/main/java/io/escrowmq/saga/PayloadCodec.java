@@ -44,16 +44,15 @@ record PayloadCodec(SagaJson json) {
    * report.
    */
   @Nullable Object read(String description, String text, Type type) {
-    Object value;
-    try {
-      value = text.equals(NULL) ? null : json.read(text, type);
-    } catch (Exception e) { // any exception from the application's library
-      throw new IllegalArgumentException(invalid(description, type) + e.getMessage(), e);
-    }
+    Object value = parse(description, text, type);
     if (type != Object.class) {
       Optional<String> loss =
           PayloadVerifier.firstLoss(
-              PayloadVerifier.Strictness.SHARED_TYPE, text, value, rewritten(value));
+              PayloadVerifier.Strictness.SHARED_TYPE,
+              text,
+              value,
+              rewritten(value),
+              other -> String.valueOf(rewritten(parse(description, other, type))));
       if (loss.isPresent()) {
         throw new IllegalArgumentException(invalid(description, type) + loss.get());
       }
@@ -61,12 +60,20 @@ record PayloadCodec(SagaJson json) {
     return value;
   }
 
+  private @Nullable Object parse(String description, String text, Type type) {
+    try {
+      return text.equals(NULL) ? null : json.read(text, type);
+    } catch (Exception e) { // any exception from the application's library
+      throw new IllegalArgumentException(invalid(description, type) + e.getMessage(), e);
+    }
+  }
+
   private static String invalid(String description, Type type) {
     return description + " is not a valid " + type.getTypeName() + ": ";
   }
 
   /** Returns the value as JSON, or null if the application's library cannot serialize the value. */
-  private @Nullable String rewritten(@Nullable Object value) {
+  @Nullable String rewritten(@Nullable Object value) {
     if (value == null) {
       return NULL;
     }

@@ -56,12 +56,6 @@ final class PayloadVerifierTest {
     }
   }
 
-  record Payout(boolean dryRun, String currencyCode) {
-    Payout {
-      currencyCode = currencyCode == null ? "EUR" : currencyCode;
-    }
-  }
-
   record Batch(List<Debit> list, Set<Debit> set, Map<String, Debit> map, Optional<Debit> one) {}
 
   record Amounts(double rate, BigDecimal exact, Currency currency) {}
@@ -124,28 +118,46 @@ final class PayloadVerifierTest {
 
   @ParameterizedTest
   @MethodSource("lenientMappers")
-  void aRespelledFieldIsALossAndAComputedNumberIsNone(PayloadCodec codec) {
-    rejects(codec, "{'dry_run':true}", Payout.class, "dry_run is not read");
-    rejects(codec, "{'currency_code':'USD'}", Payout.class, "currency_code is not read");
-
+  void aComputedNumberIsNoLoss(PayloadCodec codec) {
     assertThat(read(codec, "{'city':'Oslo','daysUntilDeparture':3}", Trip.class))
         .isEqualTo(new Trip("Oslo"));
   }
 
   @ParameterizedTest
   @MethodSource("lenientMappers")
-  void aRenamedFieldIsRejectedAtAnyDepth(PayloadCodec codec) {
-    String old = "{'account':'ann','cents':1}";
-    String cause = "has the unknown fields [account] and lacks the fields [iban]";
+  void anAbsentPrimitiveIsRejectedAtAnyDepthOnlyIfRequired(PayloadCodec codec) {
+    PayloadCodec strict = new PayloadCodec(codec.json().requiringPrimitives());
+    for (String batch :
+        List.of(
+            "{'list':[?]}",
+            "{'set':[{'iban':'bob','cents':5},?]}",
+            "{'map':{'a':?}}",
+            "{'one':?}")) {
+      String renamed = batch.replace("?", "{'iban':'ann','amount':1}");
 
-    rejects(codec, old, Debit.class, cause);
-    rejects(codec, old.replace(",'cents':1", ""), Bean.class, cause);
-    rejects(codec, "{'iban':'ann','amount':1}", Debit.class, "lacks the fields [cents]");
-    rejects(codec, "{'list':[" + old + "]}", Batch.class, "the field list[] " + cause);
-    rejects(codec, "{'set':[" + old + "]}", Batch.class, cause);
-    rejects(codec, "{'map':{'a':" + old + "}}", Batch.class, "the field map.a " + cause);
-    rejects(codec, "{'one':" + old + "}", Batch.class, cause);
-    rejects(codec, "{'@type':'Card','pan':'1'}", Means.class, "lacks the fields [number]");
+      assertThat(read(codec, renamed, Batch.class)).isNotNull();
+      assertThat(read(strict, batch.replace("?", "{'cents':0,'via':'web'}"), Batch.class))
+          .isNotNull();
+      rejects(strict, renamed, Batch.class, ".cents] are required");
+    }
+    assertThat(read(strict, "{'@type':'Card','pan':'1'}", Means.class)).isEqualTo(new Card(null));
+  }
+
+  interface DebitMixIn {
+    @JsonAlias("amount")
+    long cents();
+  }
+
+  @Test
+  void aFractionIsRejectedUnderANameThatOnlyTheMapperKnows() {
+    PayloadCodec codec =
+        new PayloadCodec(
+            new Mapped(JsonMapper.builder().addMixIn(Debit.class, DebitMixIn.class).build()));
+
+    rejects(codec, "{'amount':19.90}", Debit.class, "would lose its fraction");
+    rejects(codec, "{'amount':0.5}", Debit.class, "would lose its fraction");
+    assertThat(read(codec, "{'amount':19,'rate':19.90}", Debit.class))
+        .isEqualTo(new Debit(null, 19));
   }
 
   @ParameterizedTest
@@ -188,7 +200,6 @@ final class PayloadVerifierTest {
 
     assertThat(read(codec, "{'Iban':'a','Cents':1,'Note':2}", Debit.class))
         .isEqualTo(new Debit("a", 1));
-    rejects(codec, "{'Account':'a','Cents':1}", Debit.class, "lacks the fields [iban]");
     rejects(codec, "{'iban':'a','Cents':1}", Debit.class, "would be read as null");
   }
 

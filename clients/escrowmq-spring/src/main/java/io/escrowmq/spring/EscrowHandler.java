@@ -15,8 +15,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * receives events of several types in order. Each method has the parameters and the transaction of
  * a listener method.
  *
- * <p>The type of a message is its header {@value #TYPE_HEADER}, or its tag if that header is
- * absent. The name is only compared; no class is loaded by it. A message for which there is no
+ * <p>The type of a message is its header {@value #TYPE_HEADER}, or its tag if no method receives
+ * that type. Names are only compared; no class is loaded by them. A message for which there is no
  * method fails like a payload that cannot be converted.
  */
 @Documented
@@ -25,15 +25,27 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowHandler {
 
-  /** The header in which {@link EscrowTemplate} sends the simple name of the payload's class. */
+  /** The header in which {@link EscrowTemplate} sends the payload's {@link TypeName}. */
   String TYPE_HEADER = PayloadType.HEADER;
 
   /**
-   * The names of the types that the method receives. Default: the simple name of the payload
-   * parameter's class, and those of its subclasses if it is sealed.
+   * The names of the types, or the binary names of the senders' classes, that the method receives.
+   * Default: the {@link TypeName} of the payload parameter's class, and those of its subclasses if
+   * it is sealed.
    */
   String[] types() default {};
 
   /** Whether the method receives the messages for which no other method exists. */
   boolean isDefault() default false;
+
+  /**
+   * Declares the name under which a payload class is sent and received. Default: its simple name.
+   */
+  @Documented
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.TYPE)
+  @interface TypeName {
+    /** The name, for example {@code refund.completed}. */
+    String value();
+  }
 }

@@ -88,8 +88,8 @@ public @interface EscrowListener {
    * one by one, and only a message that fails again loses an attempt.
    *
    * <p>Requires {@link #once} and a method for single messages. Every interceptor must be a {@link
-   * TransactionSharingInterceptor}. Locks and transaction callbacks wait for the shared commit, so
-   * the method should be short and should change only the database.
+   * TransactionSharingInterceptor}. The method should be short and should change only the database.
+   * Calls run singly above READ COMMITTED, and after a call has registered a transaction callback.
    */
   boolean shareTransaction() default false;
 

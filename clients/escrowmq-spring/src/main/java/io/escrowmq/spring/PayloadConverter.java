@@ -47,6 +47,11 @@ public final class PayloadConverter extends CompositeMessageConverter {
             Stream.of(new RawPayloadConverter(), new VerifyingJsonConverter(json))));
   }
 
+  /** Returns a copy that refuses JSON without a member for each primitive field, at any depth. */
+  public PayloadConverter requiringPrimitives() {
+    return new PayloadConverter(getConverters().stream().map(VerifyingJsonConverter::strict));
+  }
+
   /** Adds the verification of JSON to a converter that the application has composed. */
   static PayloadConverter around(MessageConverter converter) {
     return converter instanceof PayloadConverter complete

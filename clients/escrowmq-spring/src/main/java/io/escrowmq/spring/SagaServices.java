@@ -90,8 +90,12 @@ public final class SagaServices implements SmartLifecycle {
   }
 
   private EscrowSagas newSagas() {
-    EscrowSagas sagas =
-        new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
+    SagaJson json = beans.getBean(SagaJson.class);
+    String required = "" + beans.resolveEmbeddedValue("${escrowmq.client.require-primitives:}");
+    if (required.strip().matches("(?i)true|on|yes|1")) {
+      json = json.requiringPrimitives();
+    }
+    EscrowSagas sagas = new EscrowSagas(beans.getBean(Outbox.class).client().get(), json);
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
 

@@ -156,8 +156,12 @@ public class EscrowAutoConfiguration {
   @Bean
   static PayloadConverters escrowPayloadConverters(
       @EscrowMessageConverter ObjectProvider<MessageConverter> own,
-      ObjectProvider<JsonPayloads> json) {
-    return new PayloadConverters(own, json);
+      ObjectProvider<JsonPayloads> json,
+      Environment environment) {
+    return new PayloadConverters(
+        own,
+        json,
+        environment.getProperty("escrowmq.client.require-primitives", Boolean.class, false));
   }
 
   @Bean
@@ -183,7 +187,7 @@ public class EscrowAutoConfiguration {
       ObjectProvider<EscrowTemplate> template) {
     return new EscrowListeners(
         address,
-        () -> methods.getIfAvailable(() -> payloads.getObject().all().methodFactory()),
+        () -> payloads.getObject().methodFactory(methods),
         database,
         () -> observations(registry),
         template::getObject);
@@ -281,8 +285,15 @@ public class EscrowAutoConfiguration {
     Sagas escrowSagas(
         ObjectProvider<EscrowTemplate> template,
         ObjectProvider<SagaJson> json,
-        ObjectProvider<SagaServices> services) {
-      return new Sagas(template::getObject, json::getObject, services::getObject);
+        ObjectProvider<SagaServices> services,
+        PayloadConverters payloads) {
+      return new Sagas(
+          template::getObject,
+          () ->
+              payloads.requirePrimitives()
+                  ? json.getObject().requiringPrimitives()
+                  : json.getObject(),
+          services::getObject);
     }
 
     @Bean

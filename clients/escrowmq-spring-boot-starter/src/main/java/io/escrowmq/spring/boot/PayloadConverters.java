@@ -4,8 +4,10 @@ import io.cloudevents.spring.messaging.CloudEventMessageConverter;
 import io.escrowmq.spring.PayloadConverter;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -14,7 +16,10 @@ import org.springframework.util.ClassUtils;
  * @param own the application's converters, which are consulted first
  * @param json the fallback for all other payloads
  */
-record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<JsonPayloads> json) {
+record PayloadConverters(
+    ObjectProvider<MessageConverter> own,
+    ObjectProvider<JsonPayloads> json,
+    boolean requirePrimitives) {
 
   private static final String CLOUD_EVENTS =
       "io.cloudevents.spring.messaging.CloudEventMessageConverter";
@@ -29,7 +34,17 @@ record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<Js
     if (ClassUtils.isPresent(CLOUD_EVENTS, getClass().getClassLoader())) {
       all.add(CloudEvents.converter());
     }
-    return PayloadConverter.of(all, json.getObject().converter());
+    PayloadConverter converter = PayloadConverter.of(all, json.getObject().converter());
+    return requirePrimitives ? converter.requiringPrimitives() : converter;
+  }
+
+  MessageHandlerMethodFactory methodFactory(ObjectProvider<MessageHandlerMethodFactory> declared) {
+    if (requirePrimitives && declared.getIfAvailable() != null) {
+      LoggerFactory.getLogger(PayloadConverters.class)
+          .warn(
+              "escrowmq.client.require-primitives does not apply to your MessageHandlerMethodFactory. Give it a PayloadConverter with requiringPrimitives()");
+    }
+    return declared.getIfAvailable(() -> all().methodFactory());
   }
 
   /** A separate class, so that the optional CloudEvents library is loaded only if present. */

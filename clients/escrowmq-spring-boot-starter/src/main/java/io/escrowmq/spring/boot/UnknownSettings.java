@@ -38,6 +38,7 @@ final class UnknownSettings {
               Stream.of(
                   "escrowmqclientcommittimeout",
                   "escrowmqclientrelayenabled",
+                  "escrowmqclientrequireprimitives",
                   "escrowmqmodulithenabled"),
               names("escrowmqclientinbox", EscrowInboxProperties.class),
               names("escrowmqclientsend", EscrowSendProperties.class),

@@ -1,5 +1,9 @@
 package io.escrowmq.spring;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.MessageArguments;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,6 +101,20 @@ class CustomPayloadsTest {
     }
   }
 
+  static final class Stock {
+    private int count = 1;
+    public int capacity;
+
+    public void setPieces(int pieces) {
+      count = pieces;
+    }
+
+    @Override
+    public String toString() {
+      return count + " of " + capacity;
+    }
+  }
+
   private static final PayloadFixture FIXTURE = new PayloadFixture();
 
   static Stream<Arguments> accepted() {
@@ -109,6 +127,10 @@ class CustomPayloadsTest {
         arguments("{'when':'2026-06-01T10:00:00+02:00'}", Aliases.class, "2026"),
         arguments("{'pan':'4111','fx':1.00}", Masked.class, "card=4111"),
         arguments("{'fx':1.0849}", Masked.class, "rate=1.0849"),
+        arguments("{'number':1,'from':'ann'}", Line.class, "note=null"),
+        arguments("{'_number':2.5,'number':1}", Line.class, "number=1"),
+        arguments("{'_id':'7','time':1780000000000,'item':{'a':1}}", Sparse.class, "id=null"),
+        arguments("{'rate':1.08,'share':0.5}", Stock.class, "1 of 0"),
         arguments("{'trace':'t'}", Ignoring.class, "note=null"),
         arguments("{'secret':'s'}", Ignoring.class, "secret=null"),
         arguments("{'source':'shop','version':2}", Sparse.class, "line=null"),
@@ -130,17 +152,12 @@ class CustomPayloadsTest {
   static Stream<Arguments> refused() {
     return Stream.of(
         arguments("{'number':-19.90}", Line.class),
-        arguments("{'number':1,'Note':'x'}", Line.class),
         arguments("{'lines':[],'extras':[{'number':25},{'number':2.5}]}", Order.class),
         arguments("{'card':'4111','fx':1}", Masked.class),
-        arguments("{'item':{'number':1}}", Sparse.class),
-        arguments("{'time':'2026-06-01T10:00:00Z'}", Sparse.class),
-        arguments("{'time':1780000000000}", Sparse.class),
-        arguments("{'key':'" + new UUID(-1, -1) + "'}", Sparse.class),
-        arguments("{'via':'WEB'}", Sparse.class),
+        arguments("{'pieces':2.5}", Stock.class),
+        arguments("{'pieces':0.5}", Stock.class),
         arguments("{'value':1234567.89}", Measured.class),
-        arguments("{'amount':19.905}", Price.class),
-        arguments("{'euros':19}", Price.class));
+        arguments("{'amount':19.905}", Price.class));
   }
 
   @ParameterizedTest
@@ -159,5 +176,88 @@ class CustomPayloadsTest {
     assertThat(FIXTURE.read(FIXTURE.sent(stored), ByteBuffer.class))
         .isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
     assertThat(FIXTURE.read(FIXTURE.sent(lookalike), ByteBuffer.class)).isEqualTo(lookalike);
+  }
+
+
+  static class Account {
+    @JsonAlias("amount")
+    public long cents = -1;
+
+    public Long limit;
+    private boolean isOpen;
+
+    public boolean isOpen() {
+      return isOpen;
+    }
+
+    public void setOpen(boolean open) {
+      isOpen = open;
+    }
+
+    public boolean isEmpty() {
+      return cents == 0;
+    }
+  }
+
+  static final class Branch {
+    public List<Account> list;
+    public Set<Account> set;
+    public Account[] array;
+    public Map<Integer, Account> map;
+  }
+
+  static final class Flat {
+    @JsonUnwrapped public Account account;
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  static final class Terse {
+    public long feeCents;
+  }
+
+  static final class Created {
+    private final long cents;
+
+    @JsonCreator
+    Created(@JsonProperty("amount") long amount) {
+      cents = amount;
+    }
+
+    public long getCents() {
+      return cents;
+    }
+  }
+
+  /** The type, its JSON with a placeholder, a complete replacement, and an incomplete one. */
+  static Stream<Arguments> primitives() {
+    String account = "{'cents':0,'open':false}";
+    String renamed = "{'sum':{'cents':5},'open':true}";
+    return Stream.of(
+        arguments(Line.class, "{?}", "'number':0,'via':'web'", "'no':1"),
+        arguments(Order.class, "{'lines':[{'number':2},{?}]}", "'number':0", ""),
+        arguments(Account.class, "?", account, renamed),
+        arguments(Account.class, "{'amount':0,?}", "'open':false", "'empty':false"),
+        arguments(Branch.class, "{'list':[?]}", account, renamed),
+        arguments(Branch.class, "{'set':[{'cents':7,'open':true},?]}", account, renamed),
+        arguments(Branch.class, "{'array':[null,?]}", account, renamed),
+        arguments(Branch.class, "{'map':{'1':?}}", account, renamed),
+        arguments(Flat.class, "{'cents':1?}", ",'open':false", ""),
+        arguments(Terse.class, "{?}", "'feeCents':0", ""),
+        arguments(Terse.class, "{?:5}", "'feeCents'", "'fee_cents'"),
+        arguments(Price.class, "{?:0.00}", "'amount'", "'euros'"),
+        arguments(Created.class, "{?:0}", "'amount'", "'sum'"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("primitives")
+  void allPrimitivesCanBeRequired(Class<?> type, String json, String complete, String incomplete) {
+    assertThat(readStrictly(json.replace("?", complete), type)).isInstanceOf(type);
+    assertThatThrownBy(() -> readStrictly(json.replace("?", incomplete), type))
+        .isInstanceOf(MessageConversionException.class)
+        .hasMessageFindingMatch("are required|FAIL_ON_NULL_FOR_PRIMITIVES");
+  }
+
+  private static Object readStrictly(String json, Class<?> type) {
+    return FIXTURE.converter.requiringPrimitives().read(MessageArguments.withHeaders(FIXTURE.json(json)), PayloadType.of(type));
   }
 }

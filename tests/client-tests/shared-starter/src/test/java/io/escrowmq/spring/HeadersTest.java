@@ -1,5 +1,8 @@
 package io.escrowmq.spring;
 
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.convert.ConversionFailedException;
+import java.util.UUID;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -81,5 +84,34 @@ class HeadersTest {
 
     assertThat(fixture.sent(received).header("ESCROW_TYPE")).contains("Opened");
     assertThat(fixture.sent(next).header("ESCROW_TYPE")).contains("Closed");
+    assertThat(fixture.sent(received).header("ESCROW_CLASS")).contains(Opened.class.getName());
+    assertThat(fixture.sent(next).header("ESCROW_CLASS")).contains(Closed.class.getName());
+  }
+
+
+  List<Object> ofDelivery(@Header("timestamp") long timestamp, @Header("id") UUID id, @Header("attempt") int attempt, @Header("topic") String topic) {
+    return List.of(timestamp, id, attempt, topic);
+  }
+
+  @Test
+  void aParameterThatCannotHoldTheSendersValueGetsThatOfTheDelivery() throws Exception {
+    UUID id = new UUID(1, 2);
+    IncomingMessage fitting = fixture.sent("x", "timestamp", "5", "id", "" + id, "attempt", "3", "topic", "mine");
+    IncomingMessage other = fixture.sent("x", "timestamp", "2026-01-01T10:00:00Z", "id", "order-7", "attempt", "first", "topic", "mine");
+
+    assertThat(fixture.call(this, "ofDelivery", fitting)).isEqualTo(List.of(5L, id, 3, "mine"));
+    assertThat(((List<?>) fixture.call(this, "ofDelivery", other)).toArray()).endsWith(1, "mine");
+    assertThat(MessageArguments.withHeaders(other).getHeaders().get("timestamp", Long.class)).isPositive();
+    assertThat(MessageArguments.withHeaders(other).getHeaders().get("id", String.class)).isEqualTo("order-7");
+  }
+
+  Long converting(@Header("timestamp") String timestamp) {
+    return DefaultConversionService.getSharedInstance().convert(timestamp, Long.class);
+  }
+
+  @Test
+  void aMethodWhoseOwnConversionFailsIsNotCalledAgain() {
+    assertThatThrownBy(() -> fixture.call(this, "converting", fixture.sent("x", "timestamp", "noon")))
+        .isInstanceOf(ConversionFailedException.class);
   }
 }

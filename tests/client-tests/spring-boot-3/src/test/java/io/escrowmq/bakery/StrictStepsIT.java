@@ -19,7 +19,11 @@ import org.springframework.boot.test.context.SpringBootTest;
 @EscrowTest
 @SpringBootTest(
     classes = StrictStepsIT.Till.class,
-    properties = {"spring.application.name=till", "spring.sql.init.mode=never"})
+    properties = {
+      "spring.application.name=till",
+      "spring.sql.init.mode=never",
+      "escrowmq.client.require-primitives=true"
+    })
 @Tag("campaign")
 final class StrictStepsIT {
   @Autowired private Sagas sagas;
@@ -39,7 +43,7 @@ final class StrictStepsIT {
     Saga<Object> sale = Saga.of("sale", Object.class).step("debit", it -> it);
     Map<String, Object> wrong =
         Map.of(
-            "lacks the fields [cents]", Map.of("iban", "a", "amount", 5),
+            "[cents] are required", Map.of("iban", "a", "amount", 5),
             "would be read as 19", Map.of("iban", "a", "cents", new BigDecimal("19.90")),
             "which a long cannot hold", new Unpriced("a", null));
 

@@ -33,9 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -192,9 +195,9 @@ final class SharedTransactionsIT {
             "escrowmq.client.create-tables=always")
         .run(context -> {
           deliver(context, "a", "b", "c");
-          assertThat(transactions(source, 3)).containsExactly("a b c");
+          assertThat(transactions(source, 3)).containsExactly("a", "b c");
           deliver(context, "d");
-          assertThat(transactions(source, 4)).containsExactly("a b c", "d");
+          assertThat(transactions(source, 4)).containsExactly("a", "b c", "d");
         });
 
     assertThat(threads).hasSize(4).allMatch(it -> it.startsWith("VirtualThread"));
@@ -254,10 +257,10 @@ final class SharedTransactionsIT {
         .withBean(ReceiveErrorHandler.class, () -> errors)
         .run(context -> {
           deliver(context, "a", "b", "c");
-          assertThat(transactions(source, 3)).containsExactly("a b c");
+          assertThat(transactions(source, 3)).containsExactly("a", "b", "c");
         });
 
-    assertThat(events).containsExactly("mail a", "mail c", "end a", "end b", "end c", "failed b");
+    assertThat(events).containsExactly("mail a", "end a", "end b", "failed b", "mail c", "end c");
   }
 
   @Test
@@ -269,15 +272,20 @@ final class SharedTransactionsIT {
               "set local deadlock_timeout = 10; update account set cents = cents + 1 where id = "
                   + text);
           book("attempt" + message.attempt());
-          bothLocked.countDown();
-          assertThat(bothLocked.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+          if (!text.equals("0")) {
+            bothLocked.countDown();
+            assertThat(bothLocked.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+          }
         };
     application(new Unordered(body))
         .run(context -> {
+          deliver(context, "0", "0"); // the first call runs alone
+          transactions(source, 2);
+          context.getBean(EscrowListeners.class).pause(name);
           // The first transaction locks account 1 and then 2; the second locks 2 and then 1.
           deliver(context, ("1".repeat(15) + "221").split("", 0));
-          assertThat(transactions(source, 18))
-              .hasSizeGreaterThan(2)
+          assertThat(transactions(source, 20))
+              .hasSizeGreaterThan(4)
               .noneMatch(it -> it.contains("attempt2"));
           assertThat(sql.queryForList("select cents from account order by id", Integer.class))
               .containsExactly(16, 2);
@@ -306,8 +314,8 @@ final class SharedTransactionsIT {
     application(listener)
         .withBean(TenantInterceptor.class)
         .run(context -> {
-          deliver(context, "a1", "b1", "a2", "b2");
-          assertThat(transactions((DataSource) tenants.get("a"), 2)).containsExactly("a1 a2");
+          deliver(context, "a0", "a1", "b1", "a2", "b2");
+          assertThat(transactions((DataSource) tenants.get("a"), 3)).containsExactly("a0", "a1 a2");
           assertThat(transactions((DataSource) tenants.get("b"), 2)).containsExactly("b1 b2");
           assertThat(context.getBean(EscrowListeners.class).problems()).isEmpty();
         });
@@ -344,7 +352,7 @@ final class SharedTransactionsIT {
         .run(context -> {
           deliver(context, "a", "b", "c");
           assertThat(transactions(source, 3))
-              .isEqualTo(inCallback ? List.of("a1", "b1", "c1") : List.of("a1 b1 c1"));
+              .isEqualTo(inCallback ? List.of("a1", "b1", "c1") : List.of("a1", "b1 c1"));
           assertThat(sql.queryForObject("select cents from account where id = 1", Integer.class))
               .isEqualTo(303);
         });
@@ -356,5 +364,31 @@ final class SharedTransactionsIT {
     application(new WithoutInbox())
         .run(context ->
             assertThat(context).getFailure().hasStackTraceContaining("without the inbox"));
+  }
+
+  @ParameterizedTest
+  @ExtendWith(OutputCaptureExtension.class)
+  @CsvSource({
+    "a, insert into entry values (1), deferrable",
+    "c, insert into entry values (1), deferrable",
+    "c, create temporary table staging (id int) on commit drop, temporary"
+  })
+  void stateThatLastsUntilTheCommitStopsSharing(
+      String when, String statement, String reason, CapturedOutput log) {
+    sql.execute("create table entry (account int references account initially deferred)");
+    Body body =
+        (text, message) -> {
+          book(text + message.attempt());
+          if (text.equals(when)) {
+            sql.execute(statement);
+          }
+        };
+    application(new Ordered(body))
+        .run(context -> {
+          deliver(context, "a", "b", "c", "d");
+          assertThat(transactions(source, 4)).containsExactly("a1", "b1", "c1", "d1");
+        });
+
+    assertThat(log.getAll()).containsOnlyOnce("stops sharing").contains(reason);
   }
 }

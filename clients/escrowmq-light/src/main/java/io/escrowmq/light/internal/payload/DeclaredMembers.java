@@ -3,7 +3,7 @@ package io.escrowmq.light.internal.payload;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
-import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The JSON members that the annotations of a payload's class name.
  *
  * @param fields the normalized name of the field that receives each member, where that is known
- * @param names all these members, including ignored ones and those of setters and constructors
+ * @param names the normalized names of all these members, and of those that setters accept
  */
 record DeclaredMembers(Map<String, String> fields, Set<String> names) {
 
@@ -40,6 +40,11 @@ record DeclaredMembers(Map<String, String> fields, Set<String> names) {
     return fields.getOrDefault(member, PayloadFields.normalized(member));
   }
 
+  /** Whether an annotation or a setter accepts the member. */
+  boolean accepts(String member) {
+    return names.contains(PayloadFields.normalized(member));
+  }
+
   private static DeclaredMembers read(Class<?> type) {
     Map<String, String> fields = new HashMap<>();
     PayloadFields.ofClass(type)
@@ -48,13 +53,9 @@ record DeclaredMembers(Map<String, String> fields, Set<String> names) {
                 .forEach(name -> fields.put(name, key)));
     Set<String> names = new HashSet<>();
     for (AnnotatedElement place : places(type)) {
-      List<Annotation> all = List.of(place.getAnnotations());
-      namesIn(all).forEach(names::add);
-      if (place instanceof Class) {
-        FieldDeclaration.values(all, "JsonIgnoreProperties", "value").forEach(names::add);
-      } else if (place instanceof Field field
-          && FieldDeclaration.values(all, "JsonIgnore", "value").anyMatch("true"::equals)) {
-        names.add(field.getName());
+      namesIn(List.of(place.getAnnotations())).map(PayloadFields::normalized).forEach(names::add);
+      if (place instanceof Method setter && setter.getName().startsWith("set")) {
+        names.add(PayloadFields.normalized(setter.getName().substring("set".length())));
       }
     }
     return new DeclaredMembers(fields, names);
@@ -68,7 +69,6 @@ record DeclaredMembers(Map<String, String> fields, Set<String> names) {
   private static List<AnnotatedElement> places(Class<?> type) {
     List<AnnotatedElement> places = new ArrayList<>();
     for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-      places.add(level);
       places.addAll(List.of(level.getDeclaredFields()));
       Stream.<Executable[]>of(level.getDeclaredMethods(), level.getDeclaredConstructors())
           .flatMap(Arrays::stream)

@@ -17,32 +17,20 @@ import java.util.stream.Stream;
  * The annotations of a payload's field that affect its verification. Annotations are recognized by
  * their simple names, because this library depends on no JSON or nullness library.
  *
- * @param optional whether the field may be absent from an object that has unknown members
  * @param ignored whether the JSON library may leave the field unset although its member is present
  * @param converted whether the application's own deserializer computes the value
  * @param acceptsNull whether an annotation tells the library what to do with null
  * @param internal whether no accessor, annotation or constructor seems to expose the field
+ * @param unwrapped whether the members of the field's value belong to the owner's JSON object
  */
 record FieldDeclaration(
-    boolean optional, boolean ignored, boolean converted, boolean acceptsNull, boolean internal) {
+    boolean ignored, boolean converted, boolean acceptsNull, boolean internal, boolean unwrapped) {
 
   private static final ClassValue<Map<Field, FieldDeclaration>> BY_OWNER =
       new ClassValue<>() {
         @Override
         protected Map<Field, FieldDeclaration> computeValue(Class<?> type) {
           return new ConcurrentHashMap<>();
-        }
-      };
-
-  private static final ClassValue<Boolean> HAS_CUSTOM_FORM =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          String names = "JsonValue|JsonDeserialize" + (type.isEnum() ? "|JsonProperty" : "");
-          return Stream.of(
-                  new AnnotatedElement[] {type}, type.getMethods(), type.getDeclaredFields())
-              .flatMap(Arrays::stream)
-              .anyMatch(it -> named(List.of(it.getAnnotations()), names).findAny().isPresent());
         }
       };
 
@@ -56,12 +44,6 @@ record FieldDeclaration(
         named(all, "JsonIgnore|JsonView").findAny().isPresent()
             || values(all, "JsonProperty", "access").anyMatch("READ_ONLY"::equals)
             || values(all, "JsonIgnoreProperties", "value").anyMatch(field.getName()::equals);
-    boolean optional =
-        ignored
-            || field.getType().getName().startsWith("java.util.Optional")
-            || collectsUnknownMembers(owner)
-            || named(all, "Nullable").findAny().isPresent()
-            || values(all, "JsonIgnoreProperties", "ignoreUnknown").anyMatch("true"::equals);
     boolean converted =
         Stream.of("using", "converter", "contentUsing", "contentConverter")
             .flatMap(attribute -> values(all, "JsonDeserialize", attribute))
@@ -69,7 +51,11 @@ record FieldDeclaration(
     boolean acceptsNull =
         values(all, "JsonSetter", "nulls").anyMatch(it -> it.matches("SKIP|AS_EMPTY"));
     return new FieldDeclaration(
-        optional, ignored, converted, acceptsNull, isInternal(field, owner, all));
+        ignored,
+        converted,
+        acceptsNull,
+        isInternal(field, owner, all),
+        named(all, "JsonUnwrapped").findAny().isPresent());
   }
 
   private static boolean isInternal(Field field, Class<?> owner, List<Annotation> all) {
@@ -87,22 +73,18 @@ record FieldDeclaration(
         .filter(it -> name.matcher(it.getName()).matches());
   }
 
-  /** Whether annotations replace the usual JSON form of a type. */
-  static boolean hasCustomForm(Class<?> type) {
-    return HAS_CUSTOM_FORM.get(type);
-  }
-
-  private static boolean collectsUnknownMembers(Class<?> owner) {
-    return Stream.<AnnotatedElement[]>of(
-            owner.getMethods(), owner.getDeclaredMethods(), owner.getDeclaredFields())
-        .flatMap(Arrays::stream)
-        .anyMatch(it -> named(List.of(it.getAnnotations()), "JsonAnySetter").findAny().isPresent());
-  }
-
-  /** Returns the annotations of the field, of its accessors, and of the owner's classes. */
+  /**
+   * Returns the annotations of the field, of its accessors and constructor parameters, and of the
+   * owner's classes.
+   */
   static List<Annotation> annotations(Field field, Class<?> owner) {
     List<AnnotatedElement> places = new ArrayList<>(List.of(field, field.getAnnotatedType()));
     accessors(field, owner).forEach(places::add);
+    // Kotlin puts the annotations of a property on the parameter of the constructor.
+    Arrays.stream(field.getDeclaringClass().getDeclaredConstructors())
+        .flatMap(constructor -> Arrays.stream(constructor.getParameters()))
+        .filter(parameter -> parameter.getName().equals(field.getName()))
+        .forEach(places::add);
     for (Class<?> level = owner; level != null; level = level.getSuperclass()) {
       places.add(level);
       places.addAll(List.of(level.getInterfaces()));

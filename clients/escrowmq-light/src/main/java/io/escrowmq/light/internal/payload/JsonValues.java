@@ -1,13 +1,7 @@
 package io.escrowmq.light.internal.payload;
 
 import java.math.BigDecimal;
-import java.time.temporal.Temporal;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Date;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +10,6 @@ final class JsonValues {
 
   private static final Pattern NUMBER =
       Pattern.compile("-?[0-9]{1,1000}(\\.[0-9]{1,1000})?([eE][+-]?[0-9]{1,4})?");
-
-  /** A time since the epoch, a text with digits and separators, or an array of numbers. */
-  private static final Pattern TIME = Pattern.compile("\"?-?\\d{4}|\".*\\d[-:./ ]\\d|\\[\\s*\\d");
-
-  private static final Pattern ID = Pattern.compile("\"[-\\p{XDigit}]{36}\"");
 
   /** No currency of ISO 4217 has more decimal places. */
   private static final int MAX_MONEY_SCALE = 4;
@@ -67,40 +56,5 @@ final class JsonValues {
     return sent.stripTrailingZeros()
         .unscaledValue()
         .equals(read.stripTrailingZeros().unscaledValue());
-  }
-
-  /** Whether a value that is not blank may have been meant for a field of the type. */
-  static boolean couldHold(Class<?> type, String json) {
-    boolean flag = json.equals("true");
-    if (type == boolean.class || type == Boolean.class) {
-      return flag;
-    }
-    if (type.isPrimitive() || Number.class.isAssignableFrom(type)) {
-      return number(json).isPresent();
-    }
-    if (type == String.class) {
-      return json.startsWith("\"");
-    }
-    return !flag && (FieldDeclaration.hasCustomForm(type) || hasDefaultForm(type, json));
-  }
-
-  private static boolean hasDefaultForm(Class<?> type, String json) {
-    if (type.isEnum()) {
-      return Arrays.stream(type.getEnumConstants())
-          .anyMatch(it ->
-              json.equalsIgnoreCase("\"" + it + "\"")
-                  || json.equalsIgnoreCase("\"" + ((Enum<?>) it).name() + "\""));
-    }
-    if (Temporal.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
-      return TIME.matcher(json).lookingAt();
-    }
-    if (type == UUID.class) {
-      return ID.matcher(json).matches();
-    }
-    if (Collection.class.isAssignableFrom(type)) {
-      return json.startsWith("[");
-    }
-    boolean object = Map.class.isAssignableFrom(type) || PayloadFields.ofClass(type).size() > 1;
-    return !object || json.startsWith("{");
   }
 }

@@ -11,13 +11,16 @@ import java.math.MathContext;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * with the Java value and with the text that the library writes for that value, so the result
  * depends neither on the library nor on its settings. Stateless.
  *
- * <p>An unknown field alone is no loss, because a reader may need only part of a command. A missing
- * field alone is no loss either, because the field may be optional. But an object with both an
- * unknown and a missing field indicates a rename, which is a loss.
+ * <p>Unknown and absent members are no loss: a reader may need only part of a payload, and declares
+ * the members that it requires. See {@link RequiredPrimitives}.
  */
 public final class PayloadVerifier {
 
@@ -38,8 +40,7 @@ public final class PayloadVerifier {
     SHARED_TYPE,
     /**
      * For messages, which each listener reads with a type of its own. The application's code may
-     * convert or ignore a member, and a missing field indicates a rename only if it is not declared
-     * optional, has no default, and could hold the value of an unknown member.
+     * convert or ignore a member.
      */
     OWN_TYPE
   }
@@ -71,7 +72,28 @@ public final class PayloadVerifier {
   /** The placeholder for the Java value of a JSON member whose name matches no field. */
   private static final Object UNKNOWN = new Object();
 
-  private final Strictness strictness;
+  /**
+   * A whole payload.
+   *
+   * @param received the JSON that was read
+   * @param roundTrip reads and writes JSON as the payload's type
+   */
+  private record Payload(Strictness strictness, String received, UnaryOperator<String> roundTrip) {
+
+    /** Whether replacing a part of the JSON changes the result of reading. */
+    boolean dependsOn(String part, String replacement) {
+      try {
+        String original = roundTrip.apply(received);
+        String changed = roundTrip.apply(received.replace(part, replacement));
+        // A default such as the current time differs at each reading.
+        return !original.equals(changed) && original.equals(roundTrip.apply(received));
+      } catch (RuntimeException e) { // the library or the application needs the part
+        return true;
+      }
+    }
+  }
+
+  private final Payload payload;
   private final String path;
   private final int depth;
   private final String received;
@@ -79,13 +101,13 @@ public final class PayloadVerifier {
   private final @Nullable String rewritten;
 
   private PayloadVerifier(
-      Strictness strictness,
+      Payload payload,
       String path,
       int depth,
       String received,
       @Nullable Object value,
       @Nullable String rewritten) {
-    this.strictness = strictness;
+    this.payload = payload;
     this.path = path;
     this.depth = depth;
     this.received = received;
@@ -99,11 +121,17 @@ public final class PayloadVerifier {
    * @param received the JSON that was read
    * @param value the result of reading
    * @param rewritten the JSON that the library writes for the value; null if it cannot
+   * @param roundTrip reads other JSON as the same type, and writes the result
    * @throws IllegalArgumentException if a text is not standard JSON
    */
   public static Optional<String> firstLoss(
-      Strictness strictness, String received, @Nullable Object value, @Nullable String rewritten) {
-    return new PayloadVerifier(strictness, "", 0, received.strip(), value, rewritten).verify();
+      Strictness strictness,
+      String received,
+      @Nullable Object value,
+      @Nullable String rewritten,
+      UnaryOperator<String> roundTrip) {
+    Payload payload = new Payload(strictness, received, roundTrip);
+    return new PayloadVerifier(payload, "", 0, received.strip(), value, rewritten).verify();
   }
 
   private Optional<String> verify() {
@@ -167,7 +195,7 @@ public final class PayloadVerifier {
     }
     BigDecimal error = sent.get().subtract(read.get(), MathContext.DECIMAL64).abs();
     return isNoLoss(error, sent.get(), read.get())
-            || (strictness == Strictness.OWN_TYPE && isConverted(sent.get(), read.get()))
+            || (payload.strictness() == Strictness.OWN_TYPE && isConverted(sent.get(), read.get()))
         ? Optional.empty()
         : Optional.of(
             "%s is %s, but would be read as %s. Use a type that holds the number, such as BigDecimal"
@@ -230,7 +258,7 @@ public final class PayloadVerifier {
   private Optional<String> item(String sent, List<?> items, List<String> written, int index) {
     String itemText = written.isEmpty() ? null : written.get(index);
     return new PayloadVerifier(
-            strictness,
+            payload,
             path + (isOrdered() ? "[]" : ANY_ITEM),
             depth + 1,
             sent,
@@ -266,34 +294,80 @@ public final class PayloadVerifier {
             subject() + " has several values for " + conflicts + ". Send each member once");
   }
 
-  private Optional<String> verifyMembers(Map<String, String> sent, Map<String, String> added) {
+  private Optional<String> verifyMembers(Map<String, String> sent, Map<String, String> written) {
     Map<String, Field> unmatched = new LinkedHashMap<>(fields());
-    Map<String, String> unknown = new LinkedHashMap<>();
-    DeclaredMembers declared = declaredMembers();
-    int blankWithoutField = 0;
-    for (Map.Entry<String, String> member : sent.entrySet()) {
-      String written = added.remove(member.getKey());
-      Field field = unmatched.remove(declared.fieldOf(member.getKey()));
-      if (field == null && written == null) {
-        unknown.put(member.getKey(), member.getValue());
-        continue;
-      }
-      blankWithoutField += field == null && isBlank(member.getValue()) ? 1 : 0;
-      Optional<String> loss =
-          isLeftToApplication(field, member.getValue(), isBound(member.getKey(), written))
-              ? Optional.empty()
-              : verifyMember(member.getKey(), member.getValue(), field, written);
-      if (loss.isPresent()) {
-        return loss;
+    List<String> unknown = new ArrayList<>();
+    List<String> names = new ArrayList<>(sent.keySet());
+    // Of "id" and "_id", the member that the library writes belongs to the field.
+    names.sort(Comparator.comparing(name -> !written.containsKey(name)));
+    for (String name : names) {
+      String json = sent.getOrDefault(name, NULL);
+      boolean bound = isBound(name, written.get(name));
+      Field field = takeField(name, bound, unmatched);
+      if (field == null && !written.containsKey(name)) {
+        unknown.add(name);
+      } else if (!isLeftToApplication(field, json, bound)) {
+        Optional<String> loss = verifyMember(name, json, field, written.get(name));
+        if (loss.isPresent()) {
+          return loss;
+        }
       }
     }
-    // Ignore an unknown member if it is blank, or if the library wrote its value under another
-    // name, which indicates an alias.
-    unknown.values().removeIf(text -> added.values().remove(text) || isBlank(text));
-    unknown.entrySet().removeIf(it -> isReadOrIgnored(it.getKey(), it.getValue()));
-    return unknown.isEmpty()
-        ? Optional.empty()
-        : renamed(unknown.keySet(), missing(unmatched, added, unknown.values()), blankWithoutField);
+    return unknown.stream()
+        .filter(name -> isTruncated(name, sent, unmatched.values()))
+        .findFirst()
+        .map(name ->
+            "the field %s is %s, but would lose its fraction. Use a type that holds the number, such as BigDecimal"
+                .formatted(pathOf(name), sent.get(name)));
+  }
+
+  /**
+   * Removes and returns the field of a member. A name in another spelling does not belong to a
+   * field that has stayed null, unless the library knows that name.
+   */
+  private @Nullable Field takeField(String name, boolean bound, Map<String, Field> unmatched) {
+    String key = declaredMembers().fieldOf(name);
+    Field field = unmatched.get(key);
+    if (field == null || value == null) {
+      return null;
+    }
+    Object read = PayloadFields.read(field, value);
+    boolean hasValue = read != null && !read.equals(Optional.empty());
+    return bound || hasValue || name.equals(field.getName()) ? unmatched.remove(key) : null;
+  }
+
+  /**
+   * Whether the library has read a fraction into a whole number of another name, for example
+   * through a setter or the alias of a mix-in.
+   */
+  private boolean isTruncated(String name, Map<String, String> sent, Collection<Field> unmatched) {
+    Object owner = value;
+    BigDecimal number = number(sent.get(name)).orElse(BigDecimal.ZERO);
+    if (owner == null || number.stripTrailingZeros().scale() <= 0) {
+      return false;
+    }
+    String whole = Long.toString(number.longValue());
+    if (unmatched.stream()
+        .filter(field -> !FieldDeclaration.of(field, owner).converted())
+        .map(field -> PayloadFields.read(field, owner))
+        .noneMatch(read -> read instanceof Number && read.toString().equals(whole))) {
+      return false;
+    }
+    // The field may only have a default that equals the whole part of an unknown member.
+    Map<String, String> changed = new LinkedHashMap<>(sent);
+    changed.put(name, whole.equals("1") ? "2" : "1");
+    return DeclaredMembers.of(owner).accepts(name)
+        || payload.dependsOn(received, objectOf(changed));
+  }
+
+  private static String objectOf(Map<String, String> members) {
+    return members.entrySet().stream()
+        .map(it -> JsonElement.quote(it.getKey()) + ":" + it.getValue())
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  private String pathOf(String member) {
+    return path.isEmpty() ? member : path + "." + member;
   }
 
   private Map<String, Field> fields() {
@@ -302,7 +376,7 @@ public final class PayloadVerifier {
 
   private Optional<String> verifyMember(
       String name, String sent, @Nullable Field field, @Nullable String written) {
-    String memberPath = path.isEmpty() ? name : path + "." + name;
+    String memberPath = pathOf(name);
     Object member = UNKNOWN;
     if (field != null && value != null) {
       if (isNullForPrimitive(sent, field)) {
@@ -311,19 +385,14 @@ public final class PayloadVerifier {
                 .formatted(memberPath, field.getType()));
       }
       member = PayloadFields.read(field, value);
-      if (isRespelled(name, field, written) && isOtherValue(sent, member)) {
-        return Optional.of(
-            "the field %s is not read, because the type calls it %s. Accept the old name too, for example with @JsonAlias"
-                .formatted(memberPath, field.getName()));
-      }
     } else if (value instanceof Map<?, ?> map && hasTextKeys(map) && map.containsKey(name)) {
       member = map.get(name);
     }
-    return new PayloadVerifier(strictness, memberPath, depth + 1, sent, member, written).verify();
+    return new PayloadVerifier(payload, memberPath, depth + 1, sent, member, written).verify();
   }
 
   private DeclaredMembers declaredMembers() {
-    return strictness == Strictness.SHARED_TYPE || value == null
+    return payload.strictness() == Strictness.SHARED_TYPE || value == null
         ? DeclaredMembers.NONE
         : DeclaredMembers.of(value);
   }
@@ -334,7 +403,7 @@ public final class PayloadVerifier {
    * @param bound whether the library knows the member's name
    */
   private boolean isLeftToApplication(@Nullable Field field, String sent, boolean bound) {
-    if (strictness == Strictness.SHARED_TYPE || field == null || value == null) {
+    if (payload.strictness() == Strictness.SHARED_TYPE || field == null || value == null) {
       return false;
     }
     FieldDeclaration declared = FieldDeclaration.of(field, value);
@@ -368,97 +437,8 @@ public final class PayloadVerifier {
     return written != null || declaredMembers().fields().containsKey(name);
   }
 
-  /**
-   * Whether a boolean or string differs from the value that was sent. Case and surrounding
-   * whitespace are ignored, because a constructor may normalize them.
-   */
-  private static boolean isOtherValue(String sent, @Nullable Object member) {
-    if (member instanceof Boolean flag) {
-      return sent.equals(Boolean.toString(!flag));
-    }
-    return member instanceof String text
-        && sent.startsWith("\"")
-        && !JsonElement.parse(sent).text().strip().equalsIgnoreCase(text.strip());
-  }
-
-  private boolean isRespelled(String name, Field field, @Nullable String written) {
-    return !isBound(name, written) && !name.equals(field.getName());
-  }
-
   private static boolean hasTextKeys(Map<?, ?> map) {
     return !map.isEmpty() && map.keySet().iterator().next() instanceof String;
-  }
-
-  /** Returns the names of the fields that received no value. */
-  private List<String> missing(
-      Map<String, Field> unmatched, Map<String, String> added, Collection<String> unknown) {
-    Object owner = value;
-    if (owner == null || fields().isEmpty()) {
-      return added.keySet().stream().filter(name -> isBlank(added.get(name))).toList();
-    }
-    // A field that the library writes although it was not sent has kept its initial value.
-    List<String> initial = added.keySet().stream().map(PayloadFields::normalized).toList();
-    return unmatched.entrySet().stream()
-        .filter(it -> initial.contains(it.getKey()) || isUnsetProperty(it.getValue(), owner))
-        .map(Map.Entry::getValue)
-        .filter(
-            field -> strictness == Strictness.SHARED_TYPE || mayBeRenamed(field, owner, unknown))
-        .map(Field::getName)
-        .toList();
-  }
-
-  private boolean isUnsetProperty(Field field, Object owner) {
-    return isUnset(PayloadFields.read(field, owner))
-        && (strictness == Strictness.SHARED_TYPE || !FieldDeclaration.of(field, owner).internal());
-  }
-
-  /** Whether one of the unknown members may have been meant for a field without a member. */
-  private static boolean mayBeRenamed(Field field, Object owner, Collection<String> unknown) {
-    Object read = PayloadFields.read(field, owner);
-    FieldDeclaration declared = FieldDeclaration.of(field, owner);
-    if (declared.converted()) {
-      return false;
-    }
-    if (read == null || (field.getType().isPrimitive() && isUnset(read))) {
-      return !declared.optional()
-          && unknown.stream().anyMatch(it -> JsonValues.couldHold(field.getType(), it));
-    }
-    // The field has a default, or was read from an alias, whose fraction may have been cut off.
-    return read instanceof Number whole
-        && unknown.stream()
-            .flatMap(it -> number(it).stream())
-            .anyMatch(it ->
-                it.doubleValue() != whole.doubleValue()
-                    && Long.toString(it.longValue()).equals(whole.toString()));
-  }
-
-  /**
-   * Reports a probable rename if an object with unknown members also has fields that received no
-   * value.
-   *
-   * @param explained how many of the {@code missing} fields may in fact have been sent, with a
-   *     blank value and under a different JSON name that an annotation assigns
-   */
-  private Optional<String> renamed(Set<String> unknown, List<String> missing, int explained) {
-    return missing.size() <= explained
-        ? Optional.empty()
-        : Optional.of(
-            ("%s has the unknown fields %s and lacks the fields %s. If a field was renamed, accept"
-                    + " its old name too, for example with @JsonAlias; otherwise add the unknown"
-                    + " fields to the type%s")
-                .formatted(
-                    subject(),
-                    unknown,
-                    missing,
-                    strictness == Strictness.OWN_TYPE
-                        ? ", or annotate the type with @JsonIgnoreProperties(ignoreUnknown = true)"
-                        : ""));
-  }
-
-  /** False for a fraction, because the parameter that declares its name may have cut it off. */
-  private boolean isReadOrIgnored(String name, String json) {
-    return declaredMembers().names().contains(name)
-        && number(json).filter(it -> it.stripTrailingZeros().scale() > 0).isEmpty();
   }
 
   private static boolean isBlank(@Nullable String json) {

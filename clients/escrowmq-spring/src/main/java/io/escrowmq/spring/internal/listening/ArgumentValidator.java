@@ -126,11 +126,9 @@ public final class ArgumentValidator {
   }
 
   /** A separate class, so that the optional validation API is loaded only if present. */
-  private static final class BeanValidation {
-    private final Validator validator;
-
+  private record BeanValidation(Validator validator) {
     BeanValidation(BeanFactory beans) {
-      this.validator = beans.getBean(Validator.class);
+      this(beans.getBean(Validator.class));
     }
 
     static boolean hasValidator(BeanFactory beans) {

@@ -2,12 +2,15 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.ReceivedHeaders;
+import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
@@ -49,6 +52,21 @@ public record BeanListenerMethod(InvocableHandlerMethod method, Optional<BatchPa
       return HandlerMethodValidator.invoke(() -> method.invoke(content, whole.toArray()));
     } catch (MessageConversionException e) {
       throw takesList() ? new MessageConversionException(e.getMessage() + LIST_HINT, e) : e;
+    } catch (ConversionFailedException e) {
+      if (unhideHeader(content, whole.toArray())) {
+        return call(message, content);
+      }
+      throw e;
+    }
+  }
+
+  /** Gives a parameter that cannot hold the sender's header the delivery's header of that name. */
+  private boolean unhideHeader(Message<?> content, Object[] provided) {
+    try {
+      ValidatingHandlerMethod.argumentsOf(method, content, provided);
+      return false; // the method has run, and its own conversion has failed
+    } catch (ConversionFailedException e) {
+      return content.getHeaders() instanceof ReceivedHeaders all && all.unhide(e.getValue());
     }
   }
 

@@ -11,7 +11,6 @@ import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -137,16 +136,13 @@ record DeclaredTransaction(
 
   /** Returns whether Spring applies the declaration, through a proxy or through AspectJ. */
   private boolean isApplied() {
+    var beans = validator.beans();
     boolean bypassesProxy =
         AopUtils.isCglibProxy(validator.bean())
             && Modifier.isFinal(validator.method().getModifiers());
     return (interceptor.isPresent() && !bypassesProxy)
-        || validator
-            .beans()
-            .containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
-        || validator
-            .beans()
-            .containsBean(TransactionManagementConfigUtils.JTA_TRANSACTION_ASPECT_BEAN_NAME);
+        || beans.containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME)
+        || beans.containsBean(TransactionManagementConfigUtils.JTA_TRANSACTION_ASPECT_BEAN_NAME);
   }
 
   /** Returns the name that Spring gives to the method's transactions. */
@@ -157,20 +153,16 @@ record DeclaredTransaction(
   }
 
   private void rejectSeparateTransaction() {
-    Optional<Propagation> leaving =
-        Arrays.stream(Propagation.values())
-            .filter(it ->
-                it.value() == attribute.getPropagationBehavior()
-                    && SEPARATE_PROPAGATIONS.contains(it))
-            .findFirst();
-    if (leaving.isPresent()) {
-      throw refusal(
-          "propagation "
-              + leaving.get()
-              + ", so the method's effects would not commit with the row that makes them happen"
-              + " once",
-          "Use propagation REQUIRED: each call already has its own transaction."
-              + OR_WITHOUT_INBOX);
+    for (Propagation leaving : SEPARATE_PROPAGATIONS) {
+      if (leaving.value() == attribute.getPropagationBehavior()) {
+        throw refusal(
+            "propagation "
+                + leaving
+                + ", so the method's effects would not commit with the row that makes them happen"
+                + " once",
+            "Use propagation REQUIRED: each call already has its own transaction."
+                + OR_WITHOUT_INBOX);
+      }
     }
   }
 

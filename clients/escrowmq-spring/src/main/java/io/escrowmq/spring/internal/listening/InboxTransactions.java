@@ -21,8 +21,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs listener methods in transactions that record their messages in the inbox. Thread-safe. */
 public final class InboxTransactions {
@@ -77,21 +75,17 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
-    CommitWatch watch = new CommitWatch(attempt);
     try {
       return transaction
           .run(connection -> {
             Optional<Object> result = callUnprocessed(connection, method, group, messages, attempt);
-            watch.begin();
+            attempt.watchCommit();
             return result;
           })
           .orElse(null);
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException e) {
       attempt.onTransactionFailure(e);
-      throw e;
-    } catch (RuntimeException e) {
-      attempt.onTransactionFailure(e);
-      if (watch.isInDoubt() && areProcessed(group, messages, e)) {
+      if (attempt.isInDoubt() && areProcessed(group, messages, e)) {
         attempt.markCommitted();
       }
       throw e;
@@ -110,12 +104,8 @@ public final class InboxTransactions {
       ready = true;
     }
     Set<String> newIds = new HashSet<>(rows.newKeys());
-    List<IncomingMessage> unprocessed = new ArrayList<>();
-    for (IncomingMessage message : messages) {
-      if (newIds.remove(message.id())) { // a batch may contain a message twice
-        unprocessed.add(message);
-      }
-    }
+    List<IncomingMessage> unprocessed = new ArrayList<>(messages);
+    unprocessed.removeIf(it -> !newIds.remove(it.id())); // a batch may contain a message twice
     if (unprocessed.size() < messages.size()) {
       log.debug(
           "{} has already processed {} of these messages: {}",
@@ -128,6 +118,7 @@ public final class InboxTransactions {
     }
     Object result = attempt.call(method, unprocessed);
     rows.verify(connection);
+    attempt.verifySharing(connection);
     return Optional.ofNullable(result);
   }
 
@@ -170,45 +161,6 @@ public final class InboxTransactions {
     } catch (SQLException e) {
       ready = false;
       throw e;
-    }
-  }
-
-  /** Reports the commit of a listener's transaction to its attempt. */
-  private static final class CommitWatch implements TransactionSynchronization {
-    private final ListenerAttempt attempt;
-    private boolean begun;
-
-    private CommitWatch(ListenerAttempt attempt) {
-      this.attempt = attempt;
-    }
-
-    /** Called in the transaction, when only the commit remains. */
-    private void begin() {
-      begun = true;
-      if (TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(this);
-      }
-    }
-
-    /**
-     * Returns whether a commit was attempted but is not known to have succeeded. If the transaction
-     * is still open, it belongs to an interceptor, and no commit was attempted.
-     */
-    private boolean isInDoubt() {
-      return begun
-          && !attempt.isCommitted()
-          && !TransactionSynchronizationManager.isActualTransactionActive();
-    }
-
-    /**
-     * Records the commit. Unlike {@code afterCommit}, this callback runs even if another {@code
-     * afterCommit} callback throws.
-     */
-    @Override
-    public void afterCompletion(int status) {
-      if (status == STATUS_COMMITTED) {
-        attempt.markCommitted();
-      }
     }
   }
 }

@@ -2,23 +2,28 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.tables.SqlErrors;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Records, for the failure handler, whether a listener call has committed and which MDC the call
  * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
  * from another thread.
  */
-final class ListenerAttempt {
+final class ListenerAttempt implements TransactionSynchronization {
 
   private final @Nullable SharedCalls sharedCalls;
   private volatile boolean committed;
   private boolean called;
+  private boolean committing;
   private boolean outage;
   private @Nullable Map<String, String> logContext;
 
@@ -27,21 +32,11 @@ final class ListenerAttempt {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient ListenerAttempt attempt;
-    private final Throwable thrown;
+    final transient ListenerAttempt attempt;
 
-    Failure(ListenerAttempt attempt, Throwable thrown) {
-      super(thrown);
+    Failure(ListenerAttempt attempt, Throwable cause) {
+      super(cause);
       this.attempt = attempt;
-      this.thrown = thrown;
-    }
-
-    ListenerAttempt attempt() {
-      return attempt;
-    }
-
-    Throwable thrown() {
-      return thrown;
     }
   }
 
@@ -64,6 +59,12 @@ final class ListenerAttempt {
     return null;
   }
 
+  void verifySharing(Connection connection) throws SQLException {
+    if (sharedCalls != null) {
+      sharedCalls.verify(connection);
+    }
+  }
+
   void onTransactionFailure(Exception failure) {
     outage = !called && SqlErrors.isOutage(failure);
   }
@@ -71,6 +72,32 @@ final class ListenerAttempt {
   /** Returns whether the database failed before the method was called. */
   boolean isOutage() {
     return outage;
+  }
+
+  /** Called in the transaction, when only the commit remains. */
+  void watchCommit() {
+    committing = true;
+    if (TransactionSynchronizationManager.isSynchronizationActive()) {
+      TransactionSynchronizationManager.registerSynchronization(this);
+    }
+  }
+
+  /**
+   * Returns whether a commit was attempted but is not known to have succeeded. If the transaction
+   * is still open, it belongs to an interceptor, and no commit was attempted.
+   */
+  boolean isInDoubt() {
+    return committing
+        && !committed
+        && !TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
+  /** Unlike {@code afterCommit}, this callback runs even if another callback throws. */
+  @Override
+  public void afterCompletion(int status) {
+    if (status == STATUS_COMMITTED) {
+      markCommitted();
+    }
   }
 
   /** Records that the database has the method's effects and the inbox row. */

@@ -39,9 +39,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   /** Returns the configuration of a listener. */
   ListenerConfig of(EscrowListener listener, Method method) {
     List<String> topics = splitList(listener.topic());
-    if (topics.isEmpty()) {
-      throw new SetupException("topic of " + method + " is empty", "Specify a topic.");
-    }
+    rejectIf(topics.isEmpty(), "topic of " + method + " is empty", "Specify a topic.");
     String group = resolved(listener.group());
     rejectIf(
         group.isEmpty(),
@@ -56,21 +54,13 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
             listener.broadcast(),
             byPriority(listener, method),
             concurrency(listener, method),
-            number("batch", listener.batch(), method),
+            number("batch", "", listener.batch(), MAX_BATCH, method),
             listener.shareTransaction(),
             virtualThreads());
     rejectIf(
         listener.shareTransaction() && deliveryMode.batch() > 1,
         method + " has both shareTransaction and batch",
         "Remove shareTransaction: the messages of a batch always share a transaction.");
-    rejectIf(
-        deliveryMode.batch() > MAX_BATCH,
-        "batch of " + method + " is " + deliveryMode.batch(),
-        "It must be at most " + MAX_BATCH + ".");
-    rejectIf(
-        deliveryMode.concurrency() > MAX_CONCURRENCY,
-        "concurrency of " + method + " is " + deliveryMode.concurrency(),
-        "It must be at most " + MAX_CONCURRENCY + ".");
     rejectIf(
         deliveryMode.batch() > 1 && deliveryMode.ordered(),
         method + " is both ordered and a batch listener",
@@ -140,12 +130,9 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   }
 
   private int concurrency(EscrowListener listener, Method method) {
-    if (!listener.concurrencyString().isEmpty()) {
-      return number("concurrency", listener.concurrencyString(), method);
-    }
-    return listener.concurrency() == EscrowListener.DEFAULT_CONCURRENCY
-        ? defaults.concurrency()
-        : number("concurrency", listener.concurrency(), method);
+    boolean unset = listener.concurrency() == EscrowListener.DEFAULT_CONCURRENCY;
+    int value = unset ? defaults.concurrency() : listener.concurrency();
+    return number("concurrency", listener.concurrencyString(), value, MAX_CONCURRENCY, method);
   }
 
   private ListenerRetryPolicy attempts(EscrowListener listener, Method method) {
@@ -173,11 +160,9 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   }
 
   private int maxAttempts(EscrowListener listener, Method method) {
-    if (!listener.attemptsString().isEmpty()) {
-      return number("attempts", listener.attemptsString(), method);
-    }
     if (specifiesAttempts(listener)) {
-      return number("attempts", listener.attempts(), method);
+      return number(
+          "attempts", listener.attemptsString(), listener.attempts(), Integer.MAX_VALUE, method);
     }
     if (listener.ordered()) {
       return ListenerRetryPolicy.UNLIMITED;
@@ -210,19 +195,17 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     }
   }
 
-  private int number(String description, String text, Method method) {
-    String value = resolved(text);
+  /** Reads an attribute that is given as a text with placeholders, or else as a number. */
+  private int number(String name, String text, int otherwise, int max, Method method) {
+    String subject = name + " of " + method + " is ";
     try {
-      return number(description, Integer.parseInt(value), method);
+      int value = text.isEmpty() ? otherwise : Integer.parseInt(resolved(text));
+      rejectIf(value < 1, subject + value, "It must be 1 or more.");
+      rejectIf(value > max, subject + value, "It must be at most " + max + ".");
+      return value;
     } catch (NumberFormatException e) {
-      throw new SetupException(
-          description + " of " + method + " is '" + value + "'", "It must be a number.");
+      throw new SetupException(subject + "'" + resolved(text) + "'", "It must be a number.");
     }
-  }
-
-  private static int number(String description, int value, Method method) {
-    rejectIf(value < 1, description + " of " + method + " is " + value, "It must be 1 or more.");
-    return value;
   }
 
   private static boolean flag(String text, Method method) {

@@ -90,57 +90,24 @@ public record ListenerFactory(
     List<Method> declared = one.handlers().isEmpty() ? List.of(one.method()) : one.handlers();
     List<HandlerMethodValidator> validators =
         declared.stream().map(it -> HandlerMethodValidator.of(beans, one.bean(), it)).toList();
-    List<ListenerInvoker.TransactionalCall> calls =
-        validators.stream()
-            .map(it -> transactionalCall(it, one.once(), method, listenerConfig))
-            .toList();
-    if (method instanceof TypeDispatcher dispatcher) {
-      if (listenerConfig.deliveryMode().shareTransaction()) {
-        requireEqualTransactions(validators, dispatcher);
-      }
+    OnceInDatabase inbox = one.once() ? database.getIfAvailable() : null;
+    List<MethodTransaction> withRow =
+        inbox == null
+            ? List.of()
+            : validators.stream().map(it -> it.transactionWithRow(inbox)).toList();
+    if (listenerConfig.deliveryMode().shareTransaction()) {
+      TransactionSharing.validate(method, withRow, new ListenerBeanResolver(beans).interceptors());
+    }
+    if (inbox == null) {
+      List<CommitVerifyingInvoker> unfenced =
+          validators.stream().map(HandlerMethodValidator::callWithoutRow).toList();
       return (messages, attempt) ->
-          calls.get(dispatcher.handlerIndexOf(messages.get(0))).with(messages, attempt);
+          unfenced.get(method.handlerIndexOf(messages.get(0))).call(() -> method.call(messages));
     }
-    return calls.get(0);
-  }
-
-  private void requireEqualTransactions(
-      List<HandlerMethodValidator> handlers, TypeDispatcher dispatcher) {
-    long variants =
-        handlers.stream()
-            .map(handler -> handler.transactionWithRow(database.getObject()))
-            .map(it ->
-                List.of(
-                    it.manager(),
-                    it.definition().getIsolationLevel(),
-                    it.definition().getTimeout()))
-            .distinct()
-            .count();
-    if (variants > 1) {
-      throw new SetupException(
-          dispatcher
-              + " has shareTransaction, but its @EscrowHandler methods differ in their isolation level, timeout or transaction manager",
-          "Give all methods the same @Transactional, or remove shareTransaction.");
-    }
-  }
-
-  private ListenerInvoker.TransactionalCall transactionalCall(
-      HandlerMethodValidator validator,
-      boolean once,
-      ListenerMethod method,
-      ListenerConfig config) {
-    OnceInDatabase inbox = once ? database.getIfAvailable() : null;
-    MethodTransaction transaction = inbox == null ? null : validator.transactionWithRow(inbox);
-    if (config.deliveryMode().shareTransaction()) {
-      TransactionSharing.validate(
-          method, transaction, new ListenerBeanResolver(beans).interceptors());
-    }
-    if (inbox == null || transaction == null) {
-      CommitVerifyingInvoker unfenced = validator.callWithoutRow();
-      return (messages, attempt) -> unfenced.call(() -> method.call(messages));
-    }
-    return (messages, attempt) ->
-        transactions.get().call(transaction, method, config.group(), messages, attempt);
+    return (messages, attempt) -> {
+      MethodTransaction chosen = withRow.get(method.handlerIndexOf(messages.get(0)));
+      return transactions.get().call(chosen, method, listenerConfig.group(), messages, attempt);
+    };
   }
 
   private String resolved(String text) {

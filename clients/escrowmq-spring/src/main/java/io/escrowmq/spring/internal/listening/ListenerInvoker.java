@@ -8,7 +8,6 @@ import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
-import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
@@ -20,7 +19,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.messaging.converter.MessageConversionException;
 
 /**
  * Invokes a listener method, and decides the next step for messages on which the method fails.
@@ -85,7 +83,7 @@ final class ListenerInvoker {
     List<IncomingMessage> messages =
         received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
     if (sharing != null && messages.size() > 1) {
-      sharing.process(messages, this::processShared);
+      sharing.process(messages, shared -> processShared(sharing, shared));
       return;
     }
     ListenerAttempt attempt = new ListenerAttempt(null);
@@ -103,12 +101,16 @@ final class ListenerInvoker {
    * Throws only if the transaction has not committed. The repetition that follows an exception
    * would hide a failure after the commit from the error handler.
    */
-  private void processShared(List<IncomingMessage> messages) throws Exception {
+  private void processShared(TransactionSharing sharing, List<IncomingMessage> messages)
+      throws Exception {
+    MessageObservations observations = collaborators.observations();
     try (SharedCalls calls =
-        new SharedCalls(collaborators.observations(), listenerConfig.group())) {
-      ListenerAttempt attempt = new ListenerAttempt(messages.size() == 1 ? null : calls);
+        new SharedCalls(sharing, it -> observations.startReceiving(it, listenerConfig.group()))) {
+      boolean request = messages.get(0).content().received().isRequest();
+      boolean plain = messages.size() == 1 && (request || !sharing.isUnverified());
+      ListenerAttempt attempt = new ListenerAttempt(plain ? null : calls);
       try {
-        if (messages.size() == 1) {
+        if (plain) {
           process(messages, attempt);
         } else {
           invokeChain(messages, attempt, 0);
@@ -118,16 +120,12 @@ final class ListenerInvoker {
         if (!attempt.isCommitted()) {
           throw e;
         }
-        messages.forEach(message -> reportAfterCommit(message, e, attempt));
+        for (IncomingMessage message : messages) {
+          // The verdict is not needed, because the inbox would skip a retry.
+          attempt.withLogContext(() -> verdict(message.content().received(), e, true, false));
+        }
       }
-      calls.callbackFailures().forEach((message, e) -> reportAfterCommit(message, e, attempt));
     }
-  }
-
-  /** The verdict is not needed, because the inbox would skip a retry. */
-  private void reportAfterCommit(
-      IncomingMessage message, Throwable failure, ListenerAttempt attempt) {
-    attempt.withLogContext(() -> verdict(message.content().received(), failure, true, false));
   }
 
   private void process(List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception {
@@ -137,7 +135,8 @@ final class ListenerInvoker {
             .observations()
             .receiving(first, listenerConfig.group(), () -> invokeChain(messages, attempt, 0));
     if (answer != null && messages.size() == 1 && first.content().received().isRequest()) {
-      reply(first.content().received(), answer);
+      ListenerReplies.reply(
+          first.content().received(), answer, collaborators.template().get(), method);
     }
   }
 
@@ -152,25 +151,13 @@ final class ListenerInvoker {
             listenerConfig.group(), messages, () -> invokeChain(messages, attempt, next + 1)));
   }
 
-  /**
-   * Sends the method's result to the requester. A failure is only logged, because the method's
-   * effects are already complete and the request must not be redelivered.
-   */
-  private void reply(Received message, Object answer) {
-    try {
-      ListenerReplies.reply(message, collaborators.template().get().converted(answer));
-    } catch (SendFailedException | MessageConversionException e) {
-      log.warn("The reply of {} did not reach the requester", method, e);
-    }
-  }
-
   /** Returns the verdict for a message on which {@link #call} has failed. */
   Verdict onFailure(Received message, Throwable thrown) {
     if (thrown instanceof ListenerAttempt.Failure failure) {
-      ListenerAttempt attempt = failure.attempt();
-      return attempt.withLogContext(() ->
-          verdict(message, failure.thrown(), attempt.isCommitted(), attempt.isOutage())
-              .causedBy(failure.thrown()));
+      ListenerAttempt attempt = failure.attempt;
+      Throwable cause = Objects.requireNonNull(failure.getCause());
+      return attempt.withLogContext(
+          () -> verdict(message, cause, attempt.isCommitted(), attempt.isOutage()).causedBy(cause));
     }
     return verdict(message, thrown, false, false);
   }

@@ -13,4 +13,9 @@ interface ListenerMethod {
    * @param messages exactly one, unless the method is a batch listener
    */
   @Nullable Object call(List<IncomingMessage> messages) throws Exception;
+
+  /** Returns the index of the message's method among those of the listener; throws if none fits. */
+  default int handlerIndexOf(IncomingMessage message) {
+    return 0;
+  }
 }

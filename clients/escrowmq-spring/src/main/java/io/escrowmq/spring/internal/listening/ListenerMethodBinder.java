@@ -21,20 +21,10 @@ import org.springframework.messaging.handler.annotation.support.MessageHandlerMe
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 
 /** Prepares the methods of beans for calls with converted and validated arguments. */
-public final class ListenerMethodBinder {
+public record ListenerMethodBinder(
+    BeanFactory beans, MessageHandlerMethodFactory methods, Supplier<EscrowTemplate> template) {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerMethodBinder.class);
-
-  private final BeanFactory beans;
-  private final MessageHandlerMethodFactory methods;
-  private final Supplier<EscrowTemplate> template;
-
-  public ListenerMethodBinder(
-      BeanFactory beans, MessageHandlerMethodFactory methods, Supplier<EscrowTemplate> template) {
-    this.beans = beans;
-    this.methods = methods;
-    this.template = template;
-  }
 
   /**
    * Binds one method.
@@ -71,10 +61,11 @@ public final class ListenerMethodBinder {
 
   /** Binds the {@link EscrowHandler} methods of a bean. */
   TypeDispatcher bindHandlers(Object bean, List<Method> handlers, boolean batch) {
-    String name = AopUtils.getTargetClass(bean).getName();
+    Class<?> type = AopUtils.getTargetClass(bean);
     if (batch) {
       throw new SetupException(
-          name + " sets batch, but an @EscrowHandler method receives one message per call",
+          type.getName()
+              + " sets batch, but an @EscrowHandler method receives one message per call",
           "Remove batch.");
     }
     Map<BeanListenerMethod, EscrowHandler> bound = new LinkedHashMap<>();
@@ -84,6 +75,6 @@ public final class ListenerMethodBinder {
           Objects.requireNonNull(
               AnnotatedElementUtils.findMergedAnnotation(handler, EscrowHandler.class)));
     }
-    return new TypeDispatcher(bound, name, template);
+    return new TypeDispatcher(bound, type, template);
   }
 }

@@ -5,7 +5,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
-import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.sending.FailureNotices;
@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
@@ -20,25 +21,24 @@ import org.springframework.transaction.UnexpectedRollbackException;
 final class ListenerReplies {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerReplies.class);
+  private static final String NOT_SENT = "The reply of {} to {} did not reach the requester";
 
   private ListenerReplies() {}
 
   /**
-   * Sends the return value of a listener method as the reply.
-   *
-   * @throws SendFailedException if the reply does not reach the requester
+   * Sends the method's result to the requester. A failure is only logged, because the method's
+   * effects are already complete and the request must not be redelivered.
    */
-  static void reply(Received request, SentPayload answer) {
-    String prefix = "the reply to message " + request.id() + " was not sent: ";
+  static void reply(
+      Received request, Object result, EscrowTemplate template, ListenerMethod method) {
     try {
-      Outgoing reply =
-          MessageDraft.withHeaders(
-              Wire.replyTo(request, answer.body().array()), answer.headers().properties());
-      if (!Wire.reply(request, reply)) {
-        throw new SendFailedException(prefix + "the requester is no longer connected");
+      SentPayload answer = template.converted(result);
+      Outgoing reply = Wire.replyTo(request, answer.body().array());
+      if (!Wire.reply(request, MessageDraft.withHeaders(reply, answer.headers().properties()))) {
+        log.warn(NOT_SENT + ", which is no longer connected", method, request.id());
       }
-    } catch (ClientException | IllegalArgumentException e) {
-      throw new SendFailedException(prefix + e.getMessage(), e);
+    } catch (ClientException | IllegalArgumentException | MessageConversionException e) {
+      log.warn(NOT_SENT, method, request.id(), e);
     }
   }
 

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.TransactionTimedOutException;
@@ -28,6 +29,8 @@ import org.springframework.transaction.TransactionTimedOutException;
  */
 final class TransactionSharing {
 
+  private static final Logger log = LoggerFactory.getLogger(TransactionSharing.class);
+
   static final int MAX_MESSAGES = 16;
 
   /** The time without a conflict after which the size doubles. */
@@ -39,6 +42,7 @@ final class TransactionSharing {
   private int limit = MAX_MESSAGES;
   private long changedNanos;
   private boolean disabled;
+  private boolean verified;
 
   /** Processes messages in one transaction. */
   @FunctionalInterface
@@ -68,23 +72,30 @@ final class TransactionSharing {
   /**
    * Throws {@link SetupException} if the method's calls cannot share a transaction.
    *
-   * @param transaction null if the method runs without the inbox
+   * @param transactions those of the listener's methods; empty if the listener runs without the
+   *     inbox
    */
   static void validate(
       ListenerMethod method,
-      @Nullable MethodTransaction transaction,
+      List<MethodTransaction> transactions,
       List<ReceiveInterceptor> interceptors) {
     String prefix = method + " has shareTransaction, but ";
-    if (transaction == null) {
+    if (transactions.isEmpty()) {
       throw new SetupException(
           prefix + "runs without the inbox",
           "Remove shareTransaction: it needs a database, once = true and broadcast = false.");
     }
-    if (transaction.nested()) {
+    if (transactions.stream().map(TransactionSharing::settingsOf).distinct().count() > 1) {
+      throw new SetupException(
+          prefix
+              + "its @EscrowHandler methods differ in their isolation level, timeout or transaction manager",
+          "Give all methods the same @Transactional, or remove shareTransaction.");
+    }
+    if (transactions.stream().anyMatch(MethodTransaction::nested)) {
       throw new SetupException(
           prefix + "has the propagation NESTED", "Use the propagation REQUIRED.");
     }
-    DatabaseAccess database = transaction.database();
+    DatabaseAccess database = transactions.get(0).database();
     if (interceptors.isEmpty() && (database.listsTenants() || database.routing().isPresent())) {
       throw new SetupException(
           prefix + "its messages may belong to different tenants",
@@ -92,13 +103,21 @@ final class TransactionSharing {
     }
   }
 
+  private static List<?> settingsOf(MethodTransaction it) {
+    return List.of(it.manager(), it.definition().getIsolationLevel(), it.definition().getTimeout());
+  }
+
   /**
    * Processes the messages, and stops at the first failure. The client then repeats all messages
    * one by one, and the inbox skips those that have been committed.
    */
   void process(List<IncomingMessage> messages, Processor processor) throws Exception {
+    int next = 0;
+    while (next < messages.size() && isUnverified()) {
+      processor.process(List.of(messages.get(next++)));
+    }
     int size = currentLimit();
-    for (List<IncomingMessage> shared : partition(messages, size)) {
+    for (List<IncomingMessage> shared : partition(messages.subList(next, messages.size()), size)) {
       try {
         processor.process(shared);
       } catch (Exception e) { // any exception of the application
@@ -145,6 +164,23 @@ final class TransactionSharing {
     return keys;
   }
 
+  /** The first call runs alone, so that most reasons to stop are found without a rollback. */
+  synchronized boolean isUnverified() {
+    return !verified && !disabled;
+  }
+
+  synchronized void onVerified() {
+    verified = true;
+  }
+
+  synchronized void stop(String reason) {
+    if (!disabled) {
+      disabled = true;
+      log.warn(
+          "The group {} stops sharing transactions (shareTransaction): {}", config.group(), reason);
+    }
+  }
+
   private synchronized int currentLimit() {
     if (limit < MAX_MESSAGES && nanos.getAsLong() - changedNanos >= RECOVERY_NANOS) {
       limit *= 2;
@@ -155,8 +191,6 @@ final class TransactionSharing {
 
   /** Transactions that began with the same limit halve it only once. */
   private synchronized void onFailure(Exception failure, int limitAtBegin) {
-    disabled |=
-        CauseChain.of(failure).anyMatch(SharedCalls.NotShareableException.class::isInstance);
     if (CauseChain.of(failure).anyMatch(TransactionSharing::isConflictOrTimeout)) {
       limit = Math.min(limit, limitAtBegin / 2);
       changedNanos = nanos.getAsLong();

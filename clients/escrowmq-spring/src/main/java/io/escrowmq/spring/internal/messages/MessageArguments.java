@@ -1,7 +1,10 @@
 package io.escrowmq.spring.internal.messages;
 
 import java.util.Optional;
+import org.springframework.core.MethodParameter;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
 import org.springframework.messaging.support.GenericMessage;
 
 /** Presents a received message in the forms that listener methods can take. */
@@ -26,5 +29,12 @@ public final class MessageArguments {
       return Optional.of(message.content().official().message());
     }
     return type.isInstance(message) ? Optional.of(message) : Optional.empty();
+  }
+
+  /** Returns whether a parameter takes the payload, rather than headers or the whole message. */
+  public static boolean isPayload(MethodParameter parameter) {
+    return !parameter.hasParameterAnnotation(Header.class)
+        && !new HeadersMethodArgumentResolver().supportsParameter(parameter)
+        && !isWhole(parameter.getParameterType());
   }
 }

@@ -3,11 +3,13 @@ package io.escrowmq.spring.internal.messages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.messaging.Message;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -19,6 +21,9 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class PayloadType extends MethodParameter {
   public static final String HEADER = "ESCROW_TYPE";
+
+  /** The binary name of a class without a declared type name, whose simple name is not unique. */
+  public static final String CLASS_HEADER = "ESCROW_CLASS";
 
   private static final Method RECEIVING =
       Objects.requireNonNull(ReflectionUtils.findMethod(Consumer.class, "accept", Object.class));
@@ -89,11 +94,16 @@ public final class PayloadType extends MethodParameter {
     return new PayloadType(this);
   }
 
-  /** Returns the type name of a payload class; empty for arrays and the classes of the JDK. */
-  public static Optional<String> nameOf(Class<?> type) {
+  /** Returns the headers that name a payload class; none for arrays and the classes of the JDK. */
+  public static Map<String, String> headersOf(Class<?> type) {
     Class<?> named = type.isAnonymousClass() ? type.getSuperclass() : ClassUtils.getUserClass(type);
-    return named.isArray() || named.getPackageName().startsWith("java.")
-        ? Optional.empty()
-        : Optional.of(named.getSimpleName());
+    if (named.isArray() || named.getPackageName().startsWith("java.")) {
+      return Map.of();
+    }
+    return MergedAnnotations.from(named)
+        .get("io.escrowmq.spring.EscrowHandler$TypeName")
+        .getValue("value", String.class)
+        .map(declared -> Map.of(HEADER, declared))
+        .orElseGet(() -> Map.of(HEADER, named.getSimpleName(), CLASS_HEADER, named.getName()));
   }
 }

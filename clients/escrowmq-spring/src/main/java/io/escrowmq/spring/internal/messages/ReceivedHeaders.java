@@ -1,9 +1,9 @@
 package io.escrowmq.spring.internal.messages;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
@@ -13,7 +13,7 @@ import org.springframework.messaging.MessageHeaders;
  * The headers of a listener's Spring message: the message's properties, and {@code topic}, {@code
  * messageId}, {@code attempt}, {@code id} and {@code timestamp} unless the sender has set them.
  */
-final class ReceivedHeaders extends MessageHeaders {
+public final class ReceivedHeaders extends MessageHeaders {
 
   private static final long serialVersionUID = 1L;
 
@@ -21,33 +21,28 @@ final class ReceivedHeaders extends MessageHeaders {
   private static final String ADDED = "EMQ_DELIVERY_HEADERS";
 
   private static final List<String> DELIVERY_HEADERS = List.of("topic", "messageId", "attempt");
+  private static final List<String> TYPE_HEADERS =
+      List.of(PayloadType.HEADER, PayloadType.CLASS_HEADER);
   private static final Pattern MESSAGE_ID = Pattern.compile("\\p{XDigit}{32,}");
 
-  private final @Nullable UUID localId;
-  private final @Nullable Long localTimestamp;
+  /** The headers of the delivery, including those that a sender's header hides. */
+  private final HashMap<String, Object> delivery = new HashMap<>();
 
   ReceivedHeaders(MessageContent message) {
     super(null);
-    localId = super.getId();
-    localTimestamp = super.getTimestamp();
     Map<String, Object> headers = getRawHeaders();
+    delivery.putAll(headers);
+    delivery.put("topic", message.topic());
+    delivery.put("messageId", message.received().id());
+    delivery.put("attempt", message.received().attempt());
     headers.putAll(message.properties());
     if (headers.keySet().containsAll(DELIVERY_HEADERS)
         && MESSAGE_ID.matcher("" + headers.get("messageId")).matches()) {
       // Older releases forward a received message with the headers of that delivery.
       DELIVERY_HEADERS.forEach(headers::remove);
     }
-    Map<String, Object> delivery =
-        Map.of(
-            "topic",
-            message.topic(),
-            "messageId",
-            message.received().id(),
-            "attempt",
-            message.received().attempt(),
-            PayloadType.HEADER,
-            headers.getOrDefault(PayloadType.HEADER, ""));
-    DELIVERY_HEADERS.forEach(name -> headers.putIfAbsent(name, delivery.get(name)));
+    delivery.forEach(headers::putIfAbsent);
+    TYPE_HEADERS.forEach(name -> delivery.put(name, headers.getOrDefault(name, "")));
     headers.put(ADDED, delivery);
   }
 
@@ -60,21 +55,27 @@ final class ReceivedHeaders extends MessageHeaders {
     boolean copied =
         headers.get(ADDED) instanceof Map<?, ?> delivery
             && Objects.equals(delivery.get(name), headers.get(name));
-    if (name.equals(PayloadType.HEADER)) {
-      return copied && PayloadType.nameOf(toSend.getPayload().getClass()).isPresent();
+    if (TYPE_HEADERS.contains(name)) {
+      return copied && !PayloadType.headersOf(toSend.getPayload().getClass()).isEmpty();
     }
     return copied || name.equals(ADDED);
   }
 
-  /** Returns the id of this object, because the sender's header need not be a UUID. */
-  @Override
-  public @Nullable UUID getId() {
-    return localId;
+  /** Replaces a sender's value by the delivery's value that it hides; false if it hides none. */
+  public boolean unhide(@Nullable Object sent) {
+    for (Map.Entry<String, Object> own : delivery.entrySet()) {
+      if (!own.getValue().equals(sent)
+          && getRawHeaders().replace(own.getKey(), sent, own.getValue())) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Returns the creation time of this object, because the sender's header need not be a number. */
+  /** Returns the delivery's value if only that has the type, as for {@link #getTimestamp}. */
   @Override
-  public @Nullable Long getTimestamp() {
-    return localTimestamp;
+  public <T> @Nullable T get(Object name, Class<T> type) {
+    Object own = delivery.get(name);
+    return !type.isInstance("") && type.isInstance(own) ? type.cast(own) : super.get(name, type);
   }
 }

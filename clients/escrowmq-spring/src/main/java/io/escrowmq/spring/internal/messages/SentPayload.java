@@ -39,8 +39,7 @@ public record SentPayload(ByteBuffer body, SentHeaders headers) {
           "no message converter can serialize a " + payload.getClass().getName());
     }
     SentHeaders headers = SentHeaders.ofConverter(converted);
-    PayloadType.nameOf(payload.getClass())
-        .ifPresent(name -> headers.properties().putIfAbsent(PayloadType.HEADER, name));
+    PayloadType.headersOf(payload.getClass()).forEach(headers.properties()::putIfAbsent);
     return new SentPayload(ByteBuffer.wrap(bytes.clone()), headers);
   }
 

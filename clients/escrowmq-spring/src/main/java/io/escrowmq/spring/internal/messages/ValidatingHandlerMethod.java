@@ -31,17 +31,20 @@ public final class ValidatingHandlerMethod extends InvocableHandlerMethod {
     super(method);
     this.method = method;
     this.validator = validator;
-    ReflectionUtils.makeAccessible(RESOLVE_ARGUMENTS);
   }
 
   @Override
   protected @Nullable Object[] getMethodArgumentValues(
       Message<?> message, @Nullable Object... provided) {
-    @Nullable Object[] arguments =
-        (Object[])
-            Objects.requireNonNull(
-                ReflectionUtils.invokeMethod(RESOLVE_ARGUMENTS, method, message, provided));
+    @Nullable Object[] arguments = argumentsOf(method, message, provided);
     validator.accept(arguments);
     return arguments;
+  }
+
+  public static @Nullable Object[] argumentsOf(
+      InvocableHandlerMethod method, Message<?> message, @Nullable Object... provided) {
+    ReflectionUtils.makeAccessible(RESOLVE_ARGUMENTS);
+    Object arguments = ReflectionUtils.invokeMethod(RESOLVE_ARGUMENTS, method, message, provided);
+    return (Object[]) Objects.requireNonNull(arguments);
   }
 }

@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.payload.PayloadVerifier;
-import java.util.Arrays;
+import io.escrowmq.light.internal.payload.RequiredPrimitives;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,13 +21,17 @@ import org.springframework.messaging.converter.CompositeMessageConverter;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.SmartMessageConverter;
+import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Wraps a JSON converter, and rejects a payload that the converter has changed while reading it.
  * The value is written again; only if the bytes differ from the body are the two texts parsed and
  * compared. Thread-safe.
+ *
+ * @param requirePrimitives whether every payload is parsed, and rejected if it lacks a primitive
  */
-public final class VerifyingJsonConverter implements SmartMessageConverter {
+public record VerifyingJsonConverter(SmartMessageConverter json, boolean requirePrimitives)
+    implements SmartMessageConverter {
 
   private static final Logger log = LoggerFactory.getLogger(VerifyingJsonConverter.class);
 
@@ -36,13 +42,8 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
           "MappingJackson2MessageConverter",
           "AbstractJsonMessageConverter");
 
-  private final SmartMessageConverter json;
-
   public VerifyingJsonConverter(MessageConverter json) {
-    this.json =
-        json instanceof SmartMessageConverter smart
-            ? smart
-            : new CompositeMessageConverter(List.of(json));
+    this(new CompositeMessageConverter(List.of(json)), false);
   }
 
   /** Wraps the converter if it is one of Spring's JSON converters. */
@@ -53,6 +54,13 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
       }
     }
     return converter;
+  }
+
+  /** Lets a verifying converter require primitives; returns any other converter unchanged. */
+  public static MessageConverter strict(MessageConverter converter) {
+    return converter instanceof VerifyingJsonConverter verifying
+        ? new VerifyingJsonConverter(verifying.json, true)
+        : converter;
   }
 
   @Override
@@ -68,42 +76,44 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
         || !(message.getPayload() instanceof byte[] body)) {
       return value;
     }
-    byte[] rewritten = write(value);
-    if (!Arrays.equals(body, rewritten)) {
-      Optional<String> loss =
-          firstLoss(
-              message,
-              body,
-              value,
-              rewritten == null ? null : new String(rewritten, UTF_8).strip());
-      if (loss.isPresent()) {
-        throw new MessageConversionException(
-            "the payload is not a valid " + type.getName() + ": " + loss.get());
-      }
+    String text = new String(body, UTF_8);
+    String rewritten = write(value);
+    if (text.equals(rewritten) && !requirePrimitives) {
+      return value;
+    }
+    UnaryOperator<String> roundTrip =
+        other ->
+            "" + write(json.fromMessage(new GenericMessage<>(other.getBytes(UTF_8)), type, hint));
+    Function<String, Optional<String>> check =
+        standard ->
+            PayloadVerifier.firstLoss(OWN_TYPE, standard, value, rewritten, roundTrip)
+                .or(() ->
+                    requirePrimitives
+                        ? RequiredPrimitives.missing(standard, value, rewritten)
+                        : Optional.empty());
+    Optional<String> loss = checkAsStandardJson(message, text, treeType(value, rewritten), check);
+    if (loss.isPresent()) {
+      throw new MessageConversionException(
+          "the payload is not a valid " + type.getName() + ": " + loss.get());
     }
     return value;
   }
 
-  private Optional<String> firstLoss(
-      Message<?> message, byte[] body, Object value, @Nullable String rewritten) {
-    String text = new String(body, UTF_8);
+  private Optional<String> checkAsStandardJson(
+      Message<?> message, String text, Class<?> tree, Function<String, Optional<String>> check) {
     if (!text.startsWith("\uFEFF") && !text.startsWith("/") && text.indexOf(0) < 0) {
       try {
-        return PayloadVerifier.firstLoss(OWN_TYPE, text, value, rewritten);
+        return check.apply(text);
       } catch (IllegalArgumentException e) {
         if (JsonElement.hasSeveralValues(text)) {
           return Optional.of("only the first of several JSON values would be read. Send an array");
         }
-        log.debug("The payload of a {} is not standard JSON", value.getClass(), e);
+        log.debug("A payload is not standard JSON", e);
       }
     }
     // The mapper has accepted another encoding or an extension such as comments, so it must
     // translate the text to standard JSON first.
-    Object tree = json.fromMessage(message, treeType(value, rewritten));
-    byte[] standard = tree == null ? null : write(tree);
-    return standard == null
-        ? Optional.empty()
-        : PayloadVerifier.firstLoss(OWN_TYPE, new String(standard, UTF_8), value, rewritten);
+    return Optional.ofNullable(write(json.fromMessage(message, tree))).flatMap(check);
   }
 
   /**
@@ -117,12 +127,14 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
     return rewritten.startsWith("[") ? List.class : value.getClass();
   }
 
-  private byte @Nullable [] write(Object value) {
+  private @Nullable String write(@Nullable Object value) {
     try {
-      Message<?> written = json.toMessage(value, SentPayload.NO_HEADERS);
-      return written != null && written.getPayload() instanceof byte[] bytes ? bytes : null;
+      Message<?> written = value == null ? null : json.toMessage(value, SentPayload.NO_HEADERS);
+      return written != null && written.getPayload() instanceof byte[] bytes
+          ? new String(bytes, UTF_8).strip()
+          : null;
     } catch (RuntimeException e) { // any exception of the application's mapper or getters
-      log.debug("A {} cannot be written, so only its fields are verified", value.getClass(), e);
+      log.debug("A payload cannot be written, so only its fields are verified", e);
       return null;
     }
   }

@@ -57,7 +57,9 @@ class TransactionSharingTest {
     ListenerConfig config =
         new ListenerConfigReader(text -> text, ListenerDefaults.NONE)
             .of(method.getAnnotation(EscrowListener.class), method);
-    return new TransactionSharing(config, List.of(interceptors), () -> nanos);
+    TransactionSharing sharing = new TransactionSharing(config, List.of(interceptors), () -> nanos);
+    sharing.onVerified();
+    return sharing;
   }
 
   private static IncomingMessage message(String topic, int attempt) {

@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,6 +67,49 @@ class TypeDispatcherTest {
     void alone(Fee fee) {}
   }
 
+  interface Payment {
+    record Completed(long cents) {}
+  }
+
+  sealed interface Refund {
+    record Completed(long cents) implements Refund {}
+
+    @EscrowHandler.TypeName("refund.fee")
+    record Fee(long cents) implements Refund {}
+  }
+
+  @EscrowListener(topic = "t", group = "g")
+  static class Payments {
+    record Fee(long cents) {}
+
+    @EscrowHandler
+    String payment(Payment.Completed event) {
+      return "payment";
+    }
+
+    @EscrowHandler
+    String fee(Fee ownCopy) {
+      return "fee";
+    }
+
+    @EscrowHandler(types = "Deposit")
+    String deposit(String body) {
+      return "deposit";
+    }
+
+    @EscrowHandler(isDefault = true, types = "shop.Order$Completed")
+    String other(String body) {
+      return "other";
+    }
+  }
+
+  static class WithRefunds extends Payments {
+    @EscrowHandler
+    String refund(Refund event) {
+      return "refund";
+    }
+  }
+
   private final PayloadFixture fixture = new PayloadFixture();
 
   private Object call(Object bean, IncomingMessage message) throws Exception {
@@ -109,5 +154,61 @@ class TypeDispatcherTest {
             assertThatThrownBy(() -> call(bean, fixture.sent("{}")))
                 .isInstanceOf(SetupException.class)
                 .hasMessageContaining(cause));
+  }
+
+
+  @Test
+  void classesWithOneSimpleNameAreNotConfused() throws Exception {
+    IncomingMessage refund = fixture.sent(new Refund.Completed(1), "TAGS", "Completed");
+
+    assertThat(call(new Payments(), refund)).isEqualTo("other");
+    assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
+    assertThat(call(new WithRefunds(), fixture.sent(new Payment.Completed(1)))).isEqualTo("payment");
+    assertThat(refund.header("ESCROW_TYPE")).as("for released receivers").contains("Completed");
+  }
+
+  private IncomingMessage from(String type, String sentClass) {
+    return sentClass == null
+        ? fixture.json("{'cents':1}", "ESCROW_TYPE", type)
+        : fixture.json("{'cents':1}", "ESCROW_TYPE", type, "ESCROW_CLASS", sentClass);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Completed, , payment",
+    "Completed, shop.Payment$Completed, payment",
+    "Completed, shop.Completed, payment",
+    "Completed, shop.Forwarded$Earlier, payment",
+    "Completed, shop.Order$Completed, other",
+    "Fee, shop.Sender$Fee, fee",
+    "Deposit, shop.Any$Deposit, deposit"
+  })
+  void releasedSendersAndCopiesOfAClassReachTheirMethod(String type, String sentClass, String method) throws Exception {
+    assertThat(call(new Payments(), from(type, sentClass))).isEqualTo(method);
+  }
+
+  @Test
+  void aDoubtfulClassIsRefusedDespiteADefault() throws Exception {
+    IncomingMessage refund = from("Completed", "shop.Refund$Completed");
+
+    assertThatThrownBy(() -> call(new Payments(), refund)).hasMessageContaining("@EscrowHandler.TypeName");
+    assertThatThrownBy(() -> call(new WithRefunds(), from("Completed", null))).hasMessageContaining("@EscrowHandler.TypeName");
+    assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
+  }
+
+  @Test
+  void aTagDispatchesAnObjectLikeAText() throws Exception {
+    for (Object payload : List.of("{}", new Opened("a"))) {
+      assertThat(call(new Payments(), fixture.sent(payload, "TAGS", "Deposit"))).isEqualTo("deposit");
+    }
+  }
+
+  @Test
+  void aDeclaredNameReplacesTheClass() throws Exception {
+    IncomingMessage fee = fixture.sent(new Refund.Fee(1));
+
+    assertThat(fee.header("ESCROW_TYPE")).contains("refund.fee");
+    assertThat(call(new Payments(), fee)).isEqualTo("other");
+    assertThat(call(new WithRefunds(), fee)).isEqualTo("refund");
   }
 }
