@@ -1,12 +1,14 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.messages.PayloadType;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
@@ -135,5 +138,25 @@ class ListenersStartTest {
                 .rootCause()
                 .isInstanceOf(SetupException.class)
                 .hasMessageContainingAll("orders.topic", "${name:default}"));
+  }
+
+  static final class Credit {
+    public long cents;
+  }
+
+  @Test
+  void oneSettingRequiresPrimitives() {
+    GenericMessage<byte[]> empty = new GenericMessage<>(new byte[] {'{', '}'});
+    application
+        .withPropertyValues("escrowmq.client.require-primitives=true")
+        .run(context -> {
+          assertThat(UnknownSettings.in(context.getEnvironment())).isEmpty();
+          assertThatThrownBy(() ->
+                  context
+                      .getBean(PayloadConverters.class)
+                      .all()
+                      .read(empty, PayloadType.of(Credit.class)))
+              .hasMessageContaining("[cents] are required");
+        });
   }
 }

@@ -103,8 +103,6 @@ public final class RequiredPrimitives {
       String prefix, Map<String, String> sent, Object owner, Map<String, String> written) {
     DeclaredMembers declared = DeclaredMembers.of(owner);
     Map<String, Field> unmatched = new LinkedHashMap<>(PayloadFields.of(owner));
-    Map<String, String> unsent = new LinkedHashMap<>(written);
-    unsent.keySet().removeAll(sent.keySet());
     // The values of members that the library knows, but whose fields have unrelated names.
     List<String> withoutField = new ArrayList<>();
     sent.forEach((name, json) -> {
@@ -125,6 +123,19 @@ public final class RequiredPrimitives {
         visit(prefix + name + ".", json, null, written.getOrDefault(name, ""));
       }
     });
+    addUnsent(prefix, sent, owner, written, unmatched);
+    addUnassigned(prefix, owner, unmatched.values(), withoutField);
+  }
+
+  /** Adds the primitives that the library writes but has not read, and removes their fields. */
+  private void addUnsent(
+      String prefix,
+      Map<String, String> sent,
+      Object owner,
+      Map<String, String> written,
+      Map<String, Field> unmatched) {
+    Map<String, String> unsent = new LinkedHashMap<>(written);
+    unsent.keySet().removeAll(sent.keySet());
     boolean converts = sent.keySet().stream().anyMatch(name -> isInputOnly(name, owner, written));
     unsent.forEach((name, json) -> {
       Field field = unmatched.get(keyOf(name, owner));
@@ -135,7 +146,6 @@ public final class RequiredPrimitives {
         missing.add(prefix + name);
       }
     });
-    addUnassigned(prefix, owner, unmatched.values(), withoutField);
   }
 
   /** Adds the fields that are 0 or false, although no member of another name has that value. */

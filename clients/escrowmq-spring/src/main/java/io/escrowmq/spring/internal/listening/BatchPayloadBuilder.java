@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.messaging.Message;
@@ -48,11 +49,7 @@ record BatchPayloadBuilder(
   }
 
   List<Object> of(List<IncomingMessage> messages) {
-    List<Object> payloads = new ArrayList<>();
-    for (IncomingMessage message : messages) {
-      payloads.add(of(message));
-    }
-    return payloads;
+    return messages.stream().map(this::of).collect(Collectors.toCollection(ArrayList::new));
   }
 
   private Object of(IncomingMessage message) {

@@ -5,7 +5,6 @@ import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.ReceivedHeaders;
 import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,8 @@ public record BeanListenerMethod(InvocableHandlerMethod method, Optional<BatchPa
     try {
       return HandlerMethodValidator.invoke(() -> method.invoke(content, whole.toArray()));
     } catch (MessageConversionException e) {
-      throw takesList() ? new MessageConversionException(e.getMessage() + LIST_HINT, e) : e;
+      boolean takesList = List.of(method.getMethod().getParameterTypes()).contains(List.class);
+      throw takesList ? new MessageConversionException(e.getMessage() + LIST_HINT, e) : e;
     } catch (ConversionFailedException e) {
       if (unhideHeader(content, whole.toArray())) {
         return call(message, content);
@@ -68,10 +68,6 @@ public record BeanListenerMethod(InvocableHandlerMethod method, Optional<BatchPa
     } catch (ConversionFailedException e) {
       return content.getHeaders() instanceof ReceivedHeaders all && all.unhide(e.getValue());
     }
-  }
-
-  private boolean takesList() {
-    return Arrays.asList(method.getMethod().getParameterTypes()).contains(List.class);
   }
 
   @Override

@@ -67,7 +67,7 @@ public record ListenerBeanResolver(BeanFactory beans) {
 
   static ReceiveInterceptor adapted(ListenerInterceptor official) {
     return (group, messages, listener) ->
-        official.around(group, new LazyMessageList(messages), listener::call);
+        official.around(group, convertedLazily(messages), listener::call);
   }
 
   @SuppressWarnings("NullAway") // without the message class, no code can access the message
@@ -84,21 +84,17 @@ public record ListenerBeanResolver(BeanFactory beans) {
                 error.usual()));
   }
 
-  private static final class LazyMessageList extends AbstractList<MessageExt> {
-    private final List<IncomingMessage> messages;
+  private static List<MessageExt> convertedLazily(List<IncomingMessage> messages) {
+    return new AbstractList<>() {
+      @Override
+      public MessageExt get(int index) {
+        return messages.get(index).content().official().message();
+      }
 
-    LazyMessageList(List<IncomingMessage> messages) {
-      this.messages = messages;
-    }
-
-    @Override
-    public MessageExt get(int index) {
-      return messages.get(index).content().official().message();
-    }
-
-    @Override
-    public int size() {
-      return messages.size();
-    }
+      @Override
+      public int size() {
+        return messages.size();
+      }
+    };
   }
 }

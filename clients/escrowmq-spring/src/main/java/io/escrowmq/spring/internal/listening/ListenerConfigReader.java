@@ -52,11 +52,15 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         new ListenerConfig.DeliveryMode(
             listener.ordered(),
             listener.broadcast(),
-            byPriority(listener, method),
+            listener.byPriority(),
             concurrency(listener, method),
             number("batch", "", listener.batch(), MAX_BATCH, method),
             listener.shareTransaction(),
             virtualThreads());
+    rejectIf(
+        listener.byPriority() && (listener.ordered() || listener.broadcast()),
+        method + " has byPriority together with ordered or broadcast",
+        "Remove byPriority: such a listener reads every queue in its own order.");
     rejectIf(
         listener.shareTransaction() && deliveryMode.batch() > 1,
         method + " has both shareTransaction and batch",
@@ -89,14 +93,6 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
         ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
         defaults.autoStartup());
-  }
-
-  private static boolean byPriority(EscrowListener listener, Method method) {
-    rejectIf(
-        listener.byPriority() && (listener.ordered() || listener.broadcast()),
-        method + " has byPriority together with ordered or broadcast",
-        "Remove byPriority: such a listener reads every queue in its own order.");
-    return listener.byPriority();
   }
 
   /**
@@ -145,7 +141,18 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         "Remove attempts, backOff and notRetried.");
     List<Duration> pauses =
         splitList(listener.backOff()).stream().map(it -> pause(it, method)).toList();
-    pauses.forEach(it -> check(it, listener.ordered(), method));
+    for (Duration pause : pauses) {
+      String subject = "backOff of " + method + " has a delay of ";
+      Duration max = ListenerRetryPolicy.MAX_ORDERED_BACK_OFF;
+      rejectIf(
+          listener.ordered() && pause.compareTo(max) > 0,
+          subject + pause.toSeconds() + " s",
+          "An ordered listener waits at most " + max.toSeconds() + " s.");
+      rejectIf(
+          pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
+          subject + pause.toMillis() + " ms",
+          "The minimum delay before a redelivery is one second.");
+    }
     return new ListenerRetryPolicy(
         maxAttempts(listener, method),
         pauses.isEmpty() ? defaults.backOff() : pauses,
@@ -170,19 +177,6 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     return defaults.attempts() == EscrowListener.DEFAULT_ATTEMPTS
         ? DEFAULT_MAX_ATTEMPTS
         : defaults.attempts();
-  }
-
-  private static void check(Duration pause, boolean ordered, Method method) {
-    rejectIf(
-        ordered && pause.compareTo(ListenerRetryPolicy.MAX_ORDERED_BACK_OFF) > 0,
-        "backOff of " + method + " has a delay of " + pause.toSeconds() + " s",
-        "An ordered listener waits at most "
-            + ListenerRetryPolicy.MAX_ORDERED_BACK_OFF.toSeconds()
-            + " s.");
-    rejectIf(
-        pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
-        "backOff of " + method + " has a delay of " + pause.toMillis() + " ms",
-        "The minimum delay before a redelivery is one second.");
   }
 
   private static Duration pause(String text, Method method) {

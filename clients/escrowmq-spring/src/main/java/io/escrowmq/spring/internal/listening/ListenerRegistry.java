@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Implementation;
@@ -8,8 +9,12 @@ import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.listening.ListenerScanner.AnnotatedMethod;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
+import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,17 +101,11 @@ public final class ListenerRegistry implements Implementation.Listeners {
     }
     ConfigurableBeanFactory application =
         Objects.requireNonNull(beans, "the bean factory is not set");
-    ListenerFactory factory =
-        new ListenerFactory(
-            application,
-            client.apply(application),
-            methods.get(),
-            database,
-            inbox::obtain,
-            new MessageObservations(registry.get()),
-            template);
-    for (ListenerFactory.AnnotatedMethod one : scanner.listeners()) {
-      ListenerContainer container = factory.container(one, defaults);
+    SharedClient shared = client.apply(application);
+    ListenerMethodBinder binder = new ListenerMethodBinder(application, methods.get(), template);
+    for (AnnotatedMethod one : scanner.listeners()) {
+      ListenerContainer container =
+          new ListenerContainer(shared, invokerOf(application, binder, one, defaults));
       String group = container.listenerConfig().group();
       ListenerContainer other = all.putIfAbsent(group, container);
       if (other != null) {
@@ -122,6 +120,72 @@ public final class ListenerRegistry implements Implementation.Listeners {
       }
     }
     return all;
+  }
+
+  private ListenerInvoker invokerOf(
+      ConfigurableBeanFactory beans,
+      ListenerMethodBinder binder,
+      AnnotatedMethod one,
+      ListenerDefaults defaults) {
+    ListenerConfigReader reader = new ListenerConfigReader(it -> resolved(beans, it), defaults);
+    ListenerConfig config =
+        one.listener()
+            .map(listener -> reader.of(listener, one.method()))
+            .orElseGet(() -> reader.of(one.deadLetters().orElseThrow()));
+    boolean batch = config.deliveryMode().batch() > 1;
+    ListenerMethod method =
+        one.handlers().isEmpty()
+            ? binder.bind(one.bean(), one.method(), batch)
+            : binder.bindHandlers(one.bean(), one.handlers(), batch);
+    ListenerBeanResolver beanResolver = new ListenerBeanResolver(beans);
+    String errorHandler = one.listener().map(EscrowListener::errorHandler).orElse("");
+    ListenerInvoker.Collaborators collaborators =
+        new ListenerInvoker.Collaborators(
+            new MessageObservations(registry.get()),
+            template,
+            beanResolver.interceptors(),
+            beanResolver.errorHandler(resolved(beans, errorHandler), one.method()));
+    return new ListenerInvoker(config, method, callOf(beans, one, method, config), collaborators);
+  }
+
+  /** Returns the call that uses the transaction of the method for the message's type. */
+  private ListenerInvoker.TransactionalCall callOf(
+      ConfigurableBeanFactory beans,
+      AnnotatedMethod one,
+      ListenerMethod method,
+      ListenerConfig config) {
+    List<Method> declared = one.handlers().isEmpty() ? List.of(one.method()) : one.handlers();
+    List<HandlerMethodValidator> validators =
+        declared.stream().map(it -> HandlerMethodValidator.of(beans, one.bean(), it)).toList();
+    OnceInDatabase once = one.once() ? database.getIfAvailable() : null;
+    List<MethodTransaction> withRow =
+        once == null
+            ? List.of()
+            : validators.stream().map(it -> it.transactionWithRow(once)).toList();
+    if (config.deliveryMode().shareTransaction()) {
+      TransactionSharing.validate(method, withRow, new ListenerBeanResolver(beans).interceptors());
+    }
+    if (once == null) {
+      List<CommitVerifyingInvoker> unfenced =
+          validators.stream().map(HandlerMethodValidator::callWithoutRow).toList();
+      return (messages, attempt) ->
+          unfenced.get(method.handlerIndexOf(messages.get(0))).call(() -> method.call(messages));
+    }
+    return (messages, attempt) -> {
+      MethodTransaction chosen = withRow.get(method.handlerIndexOf(messages.get(0)));
+      return inbox.obtain().call(chosen, method, config.group(), messages, attempt);
+    };
+  }
+
+  private static String resolved(ConfigurableBeanFactory beans, String text) {
+    try {
+      String value = beans.resolveEmbeddedValue(text);
+      return value == null ? "" : value.strip();
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          "A listener's annotation refers to a missing property: " + e.getMessage(),
+          "Set the property, or give a default in the annotation: ${name:default}.");
+    }
   }
 
   /**
@@ -166,26 +230,22 @@ public final class ListenerRegistry implements Implementation.Listeners {
 
   @Override
   public List<String> problems() {
-    return Stream.of(databaseProblem().stream(), scanner.problems().stream(), receiving())
-        .flatMap(lines -> lines)
-        .toList();
+    List<String> all = new ArrayList<>(databaseProblem().stream().toList());
+    all.addAll(scanner.problems());
+    synchronized (this) {
+      running.values().forEach(it -> it.trouble().ifPresent(reason -> all.add(it + ": " + reason)));
+    }
+    return List.copyOf(all);
   }
 
   @Override
   public boolean usesInbox() {
-    return scanner.listeners().stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
+    return scanner.listeners().stream().anyMatch(AnnotatedMethod::once)
         && database.getIfAvailable() != null;
   }
 
   private Optional<String> databaseProblem() {
     return usesInbox() ? inbox.obtain().trouble() : Optional.empty();
-  }
-
-  private synchronized Stream<String> receiving() {
-    return running.values().stream()
-        .flatMap(one -> one.trouble().map(reason -> one + ": " + reason).stream())
-        .toList()
-        .stream();
   }
 
   @Override

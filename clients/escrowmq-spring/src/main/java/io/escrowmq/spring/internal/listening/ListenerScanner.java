@@ -43,19 +43,40 @@ public final class ListenerScanner {
   private static final List<Class<? extends Annotation>> STEPS =
       List.of(SagaStep.class, Undo.class, Confirm.class);
 
-  private final Map<String, List<ListenerFactory.AnnotatedMethod>> byBean = new LinkedHashMap<>();
+  private final Map<String, List<AnnotatedMethod>> byBean = new LinkedHashMap<>();
   private final List<String> problems = new ArrayList<>();
   private boolean complete;
 
+  /**
+   * A bean method with {@link EscrowListener} or {@link EscrowDeadLetters}.
+   *
+   * @param handlers the {@code EscrowHandler} methods if the listener is a class; {@code method} is
+   *     then the first of them
+   */
+  public record AnnotatedMethod(
+      Object bean,
+      Method method,
+      Optional<EscrowListener> listener,
+      Optional<EscrowDeadLetters> deadLetters,
+      List<Method> handlers) {
+
+    /** Returns whether the method's effects in the database must happen exactly once. */
+    public boolean once() {
+      return listener
+          .map(it -> it.once() && !it.broadcast())
+          .orElseGet(() -> deadLetters.orElseThrow().once());
+    }
+  }
+
   /** Collects the listeners of a bean, unless another instance of that bean has been collected. */
   public void add(Object bean, String name) {
-    List<ListenerFactory.AnnotatedMethod> found = listenersOf(bean);
+    List<AnnotatedMethod> found = listenersOf(bean);
     if (!found.isEmpty()) {
       register(bean instanceof FactoryBean ? "&" + name : originalName(name), found);
     }
   }
 
-  private synchronized void register(String name, List<ListenerFactory.AnnotatedMethod> found) {
+  private synchronized void register(String name, List<AnnotatedMethod> found) {
     if (byBean.putIfAbsent(name, found) == null && complete) {
       String problem =
           "The bean %s was created after the listeners had started, so %s receives nothing. Make the bean a singleton that is not lazy"
@@ -71,12 +92,12 @@ public final class ListenerScanner {
         : name;
   }
 
-  private static List<ListenerFactory.AnnotatedMethod> listenersOf(Object bean) {
+  private static List<AnnotatedMethod> listenersOf(Object bean) {
     Class<?> type = AopUtils.getTargetClass(bean);
-    List<ListenerFactory.AnnotatedMethod> found = new ArrayList<>();
+    List<AnnotatedMethod> found = new ArrayList<>();
     for (Method method : methodsWith(LISTENERS, type)) {
       found.add(
-          new ListenerFactory.AnnotatedMethod(
+          new AnnotatedMethod(
               bean,
               method,
               annotation(method, EscrowListener.class),
@@ -94,9 +115,7 @@ public final class ListenerScanner {
           "Put @EscrowListener on the class, and @EscrowHandler on the method for each payload type.");
     }
     if (onClass.isPresent()) {
-      found.add(
-          new ListenerFactory.AnnotatedMethod(
-              bean, handlers.get(0), onClass, Optional.empty(), handlers));
+      found.add(new AnnotatedMethod(bean, handlers.get(0), onClass, Optional.empty(), handlers));
     }
     return found;
   }
@@ -165,7 +184,7 @@ public final class ListenerScanner {
     return byBean.containsKey(originalName(name));
   }
 
-  public synchronized List<ListenerFactory.AnnotatedMethod> listeners() {
+  public synchronized List<AnnotatedMethod> listeners() {
     return byBean.values().stream().flatMap(List::stream).toList();
   }
 

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * Decides which waiting messages of a listener share a transaction. Thread-safe.
@@ -43,12 +44,6 @@ final class TransactionSharing {
   private long changedNanos;
   private boolean disabled;
   private boolean verified;
-
-  /** Processes messages in one transaction. */
-  @FunctionalInterface
-  interface Processor {
-    void process(List<IncomingMessage> messages) throws Exception;
-  }
 
   /** Throws {@link SetupException} if an interceptor may expect single messages. */
   TransactionSharing(
@@ -111,15 +106,16 @@ final class TransactionSharing {
    * Processes the messages, and stops at the first failure. The client then repeats all messages
    * one by one, and the inbox skips those that have been committed.
    */
-  void process(List<IncomingMessage> messages, Processor processor) throws Exception {
+  void process(List<IncomingMessage> messages, ThrowingConsumer<List<IncomingMessage>> transaction)
+      throws Exception {
     int next = 0;
     while (next < messages.size() && isUnverified()) {
-      processor.process(List.of(messages.get(next++)));
+      transaction.acceptWithException(List.of(messages.get(next++)));
     }
     int size = currentLimit();
     for (List<IncomingMessage> shared : partition(messages.subList(next, messages.size()), size)) {
       try {
-        processor.process(shared);
+        transaction.acceptWithException(shared);
       } catch (Exception e) { // any exception of the application
         if (shared.size() > 1) {
           onFailure(e, size);

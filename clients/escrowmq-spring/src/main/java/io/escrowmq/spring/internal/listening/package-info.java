@@ -1,5 +1,5 @@
 /**
- * Finds, validates and calls listener methods. Start at {@code ListenerFactory} and {@code
+ * Finds, validates and calls listener methods. Start at {@code ListenerRegistry} and {@code
  * ListenerInvoker}. Not part of the API.
  */
 @NullMarked

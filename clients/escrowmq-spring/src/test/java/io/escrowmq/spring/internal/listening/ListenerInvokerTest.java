@@ -28,10 +28,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.MDC;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -126,7 +129,11 @@ class ListenerInvokerTest {
   }
 
   private ListenerInvoker invoker() {
-    Method credit = ReflectionUtils.findMethod(ListenerInvokerTest.class, "credit");
+    return invoker("credit");
+  }
+
+  private ListenerInvoker invoker(String name) {
+    Method credit = ReflectionUtils.findMethod(ListenerInvokerTest.class, name);
     ListenerMethod method =
         new BeanListenerMethod(new InvocableHandlerMethod(this, credit), Optional.empty());
     OnceInDatabase once = new OnceInDatabase(new BusinessDatabase(source), manager);
@@ -265,5 +272,29 @@ class ListenerInvokerTest {
 
     inMethod = () -> sql.execute("delete from absent");
     assertFailsWith(Verdict.deadLetter(), 0);
+  }
+
+  @EscrowListener(topic = "transfers", group = "bank", shareTransaction = true)
+  void sharingCredit() {
+    credit();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"read committed, 2", "repeatable read, 4", "serializable, 4"})
+  void callsShareNoSnapshot(String isolation, int transactions) throws Exception {
+    DriverManagerDataSource database = (DriverManagerDataSource) source;
+    database.setUrl(
+        database.getUrl()
+            + ";INIT=set session characteristics as transaction isolation level "
+            + isolation);
+    List<Object> connections = new ArrayList<>();
+    inMethod = () -> connections.add(TransactionSynchronizationManager.getResource(source));
+
+    invoker("sharingCredit")
+        .call(
+            Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(4).toList());
+
+    assertThat(connections).hasSize(4);
+    assertThat(connections.stream().distinct()).hasSize(transactions);
   }
 }

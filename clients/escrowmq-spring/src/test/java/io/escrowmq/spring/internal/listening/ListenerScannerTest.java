@@ -87,7 +87,7 @@ class ListenerScannerTest {
     beans.getBean("bank");
 
     assertThat(scanner.listeners())
-        .extracting(ListenerFactory.AnnotatedMethod::bean)
+        .extracting(ListenerScanner.AnnotatedMethod::bean)
         .containsExactly(injected);
     assertThat(scanner.problems()).isEmpty();
   }

@@ -88,7 +88,7 @@ class TypeDispatcherTest {
     }
 
     @EscrowHandler
-    String fee(Fee ownCopy) {
+    String fee(Payments.Fee ownCopy) {
       return "fee";
     }
 
