@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.Implementation.Sender;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageDraft;
@@ -101,13 +102,13 @@ public class EscrowTemplate {
     return FailedSendVeto.guard(call, SendFailedException::new);
   }
 
-  <T> T observe(MessageDraft message, BiFunction<Outbox, MessageDraft, T> send) {
-    return observations.sending(message, outbox.group(), it -> send.apply(outbox, it));
+  <T> T observe(MessageDraft message, BiFunction<Sender, MessageDraft, T> send) {
+    return observations.sending(message, outbox.group(), it -> send.apply(outbox.sender(), it));
   }
 
   CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt) {
     return observations.sendingAsync(
-        message, outbox.group(), it -> outbox.sendAsync(it, forReceipt));
+        message, outbox.group(), it -> outbox.sender().sendAsync(it, forReceipt));
   }
 
   Object request(MessageDraft message, PayloadType answer, Duration timeout) {

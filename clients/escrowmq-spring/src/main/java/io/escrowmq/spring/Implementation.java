@@ -1,11 +1,17 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
+import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +36,8 @@ public interface Implementation {
                 "Keep that folder when you repackage the library."));
   }
 
+  Sender sender(SharedClient client, OutboxSettings settings, Optional<BusinessDatabase> database);
+
   Listeners listeners(
       Supplier<MessageHandlerMethodFactory> methods,
       ObjectProvider<OnceInDatabase> database,
@@ -37,6 +45,40 @@ public interface Implementation {
       Supplier<EscrowTemplate> template);
 
   Steps steps(ConfigurableListableBeanFactory beans);
+
+  /** The sends of an {@link Outbox}. A receipt is meaningful only if it is asked for. */
+  interface Sender {
+    SendReceipt send(MessageDraft message, boolean forReceipt);
+
+    CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt);
+
+    Received request(MessageDraft request, Duration timeout);
+
+    /** Sends a message for whose effect the caller then waits. */
+    SendReceipt sendAwaited(MessageDraft message);
+
+    /** Returns empty if the application has no database. */
+    Optional<Tables> tables();
+  }
+
+  /** The work on the messaging tables behind {@link Outbox}, which documents the methods. */
+  interface Tables {
+    void resume();
+
+    void connect();
+
+    List<OutboxRelay> relays();
+
+    long flush(Duration timeout);
+
+    Optional<String> missingTable();
+
+    boolean failsAllSends();
+
+    Optional<BusinessDatabase> enqueueDatabase();
+
+    void close();
+  }
 
   /** The listeners behind {@link EscrowListeners}, which documents the methods. Thread-safe. */
   interface Listeners {

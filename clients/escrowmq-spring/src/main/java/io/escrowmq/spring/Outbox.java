@@ -1,27 +1,14 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.light.Received;
-import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.outbox.OutboxRelay;
-import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
+import io.escrowmq.spring.Implementation.Tables;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.ExternalizedEvents;
-import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.sending.AfterCommitPath;
-import io.escrowmq.spring.internal.sending.CommitPath;
-import io.escrowmq.spring.internal.sending.DatabasePaths;
-import io.escrowmq.spring.internal.sending.PlainSender;
-import io.escrowmq.spring.internal.sending.TransactionMessages;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
-import io.escrowmq.spring.internal.transactions.OwnTransaction;
-import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Sends an application's messages, either immediately or with the current transaction. Connects at
@@ -31,16 +18,14 @@ public final class Outbox implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
-  private final PlainSender plain;
-  private final CommitPath path;
-  private final CommitPath afterCommit;
+  private final SharedClient client;
+  private final Implementation.Sender sender;
   private final OutboxSettings settings;
   final ExternalizedEvents events = new ExternalizedEvents();
 
-  Outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
-    this.plain = plain;
-    this.path = path;
-    this.afterCommit = new AfterCommitPath(plain);
+  Outbox(SharedClient client, Implementation.Sender sender, OutboxSettings settings) {
+    this.client = client;
+    this.sender = sender;
     this.settings = settings;
   }
 
@@ -51,7 +36,7 @@ public final class Outbox implements AutoCloseable {
 
   /** Returns the running relays, one for each tenant's table {@code escrow_outbox}. */
   public List<OutboxRelay> relays() {
-    return databasePaths().map(DatabasePaths::relays).orElseGet(List::of);
+    return sender.tables().map(Tables::relays).orElseGet(List::of);
   }
 
   /**
@@ -61,28 +46,24 @@ public final class Outbox implements AutoCloseable {
    * @throws IllegalStateException if a table cannot be read
    */
   public long flush(Duration timeout) {
-    return databasePaths().map(paths -> paths.flush(timeout)).orElse(0L);
+    return sender.tables().map(paths -> paths.flush(timeout)).orElse(0L);
   }
 
   /** Checks the table that the mode needs, and returns a line if it is missing. */
   public List<String> problems() {
-    return databasePaths().flatMap(DatabasePaths::missingTable).stream().toList();
+    return sender.tables().flatMap(Tables::missingTable).stream().toList();
   }
 
   /**
    * Whether the application sends in transactions, and the last {@link #problems} fail them all.
    */
   public boolean failsAllSends() {
-    return databasePaths().filter(DatabasePaths::failsAllSends).isPresent();
+    return sender.tables().filter(Tables::failsAllSends).isPresent();
   }
 
   /** Returns the database once {@link TransactionMode#ENQUEUE} is selected. Does not block. */
   Optional<BusinessDatabase> enqueueDatabase() {
-    return databasePaths().flatMap(DatabasePaths::enqueueDatabase);
-  }
-
-  private Optional<DatabasePaths> databasePaths() {
-    return path instanceof DatabasePaths paths ? Optional.of(paths) : Optional.empty();
+    return sender.tables().flatMap(Tables::enqueueDatabase);
   }
 
   /** Returns the name that identifies the application. */
@@ -91,132 +72,11 @@ public final class Outbox implements AutoCloseable {
   }
 
   SharedClient client() {
-    return plain.client();
+    return client;
   }
 
-  /** Sends a message. The receipt is meaningful only if the caller asks for it. */
-  SendReceipt send(MessageDraft message, boolean forReceipt) {
-    Phase phase = permittedPhase(message);
-    validate(message);
-    if (phase == Phase.OPEN) {
-      if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-        throw new IllegalStateException(
-            message
-                + " was sent within a read-only transaction, which messages cannot join: remove"
-                + " readOnly, or send outside the transaction");
-      }
-      return join(TransactionMessages.isCompleted(path) ? afterCommit : path, message, forReceipt);
-    }
-    return commitRow(message, phase, forReceipt)
-        .orElseGet(() ->
-            phase == Phase.AFTER_COMMIT
-                ? join(afterCommit, message, forReceipt)
-                : plain.send(message));
-  }
-
-  CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt) {
-    Phase phase = permittedPhase(message);
-    if (phase == Phase.OPEN) {
-      throw new IllegalStateException(
-          message
-              + " was sent asynchronously within a transaction, which is not supported: use"
-              + " send, which defers the message until the commit");
-    }
-    try {
-      validate(message);
-      // A future can report a failure even in an after-commit callback.
-      return commitRow(message, phase == Phase.NONE ? phase : Phase.AFTER_COMPLETION, forReceipt)
-          .map(CompletableFuture::completedFuture)
-          .orElseGet(() -> plain.sendAsync(message));
-    } catch (SendFailedException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  Received request(MessageDraft request, Duration timeout) {
-    return plain.request(awaitable(request), timeout);
-  }
-
-  /** Sends a message for whose effect the caller then waits. */
-  SendReceipt sendAwaited(MessageDraft message) {
-    return plain.send(awaitable(message));
-  }
-
-  private MessageDraft awaitable(MessageDraft request) {
-    requireNoReactiveTransaction(request);
-    if (path.phase() == Phase.OPEN) {
-      throw new IllegalStateException(
-          request
-              + " waits for a reply within a transaction, but the request is not delivered until the"
-              + " transaction commits: send it outside the transaction");
-    }
-    validate(request);
-    return request;
-  }
-
-  private Phase permittedPhase(MessageDraft message) {
-    requireNoReactiveTransaction(message);
-    Phase phase = path.phase();
-    if (phase == Phase.NONE && settings.withoutTransaction() == WithoutTransaction.REFUSE) {
-      throw new IllegalStateException(
-          message
-              + " was sent without a transaction, which escrowmq.client.send.without-transaction"
-              + " refuses: call send in a @Transactional method, on that method's thread");
-    }
-    return phase;
-  }
-
-  private SendReceipt join(CommitPath target, MessageDraft message, boolean forReceipt) {
-    TransactionMessages messages = TransactionMessages.of(target);
-    // The function escrowmq_send accepts reserved headers such as DELAY.
-    MessageDraft checked =
-        target.equals(path) && enqueueDatabase().isPresent()
-            ? message.withoutReservedHeaders()
-            : message;
-    // Only the modes that store properties in a table refuse U+0000.
-    check(
-        message,
-        () ->
-            MessageValidator.checkTransactional(
-                checked.properties().replace('\0', ' '), System.currentTimeMillis()));
-    return new SendReceipt(messages.add(message, forReceipt), Optional.empty());
-  }
-
-  /** Whether a send needs a row in a transaction of its own. A row has no offset for a receipt. */
-  private boolean needsOwnRow(Phase phase, boolean forReceipt) {
-    boolean outbox = mode() == TransactionMode.OUTBOX;
-    return switch (phase) {
-      case OPEN -> false;
-      case NONE -> settings.withoutTransaction() == WithoutTransaction.OUTBOX && !forReceipt;
-      case AFTER_COMMIT -> outbox;
-      case AFTER_COMPLETION -> outbox && !forReceipt;
-      case REJOINED -> outbox || enqueueDatabase().isPresent();
-    };
-  }
-
-  /** Commits the row of a message; empty if the message must go directly to a broker. */
-  private Optional<SendReceipt> commitRow(MessageDraft message, Phase phase, boolean forReceipt) {
-    if (!needsOwnRow(phase, forReceipt)) {
-      return Optional.empty();
-    }
-    String id = MessageDraft.newId();
-    try {
-      CommitPath.Participant row = path.join();
-      id = row.addForId(message.withId(id));
-      row.complete(true);
-    } catch (SendFailedException | IllegalStateException e) {
-      if (phase != Phase.NONE && !(e.getCause() instanceof OwnTransaction.InDoubtException)) {
-        // The callback's transaction cannot roll back any more, so a refusal would lose the
-        // message.
-        log.warn("{} is sent directly, and may overtake others: {}", message, e.getMessage());
-        return Optional.empty();
-      }
-      if (phase != Phase.AFTER_COMMIT) {
-        throw e;
-      }
-      log.error("{} may be lost, although its transaction has committed", message, e);
-    }
-    return Optional.of(new SendReceipt(id, Optional.empty()));
+  Implementation.Sender sender() {
+    return sender;
   }
 
   /**
@@ -224,7 +84,7 @@ public final class Outbox implements AutoCloseable {
    * rows of {@code escrow_outbox}, and answers check-backs.
    */
   public void resume() {
-    databasePaths().ifPresent(DatabasePaths::resume);
+    sender.tables().ifPresent(Tables::resume);
   }
 
   /**
@@ -237,40 +97,13 @@ public final class Outbox implements AutoCloseable {
     } catch (IllegalArgumentException | IllegalStateException e) {
       log.debug("Could not connect in advance; the first message will try again", e);
     }
-    databasePaths().ifPresent(DatabasePaths::connect);
+    sender.tables().ifPresent(Tables::connect);
   }
 
   /** Waits for the messages in flight and closes the connections. */
   @Override
   public void close() {
-    databasePaths().ifPresent(DatabasePaths::close);
+    sender.tables().ifPresent(Tables::close);
     client().close();
-  }
-
-  /**
-   * Applies the same rules in every mode. A broker checks the attributes of a plain send itself.
-   */
-  private void validate(MessageDraft message) {
-    int maxBytes = settings.maxBodyBytes().orElse(Integer.MAX_VALUE);
-    check(
-        message,
-        () -> MessageValidator.check(message.topic(), message.body().remaining(), maxBytes));
-  }
-
-  private static void check(MessageDraft message, Runnable rules) {
-    try {
-      rules.run();
-    } catch (IllegalArgumentException e) {
-      throw new SendFailedException(message + " cannot be sent: " + e.getMessage(), e);
-    }
-  }
-
-  private static void requireNoReactiveTransaction(MessageDraft message) {
-    if (ReactiveTransaction.isActive()) {
-      throw new IllegalStateException(
-          message
-              + " was sent within a reactive transaction, which messages cannot join: send it"
-              + " after the @Transactional method has completed, or use a JDBC transaction");
-    }
   }
 }

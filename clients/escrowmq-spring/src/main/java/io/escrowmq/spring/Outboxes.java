@@ -1,10 +1,6 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.sending.AfterCommitPath;
-import io.escrowmq.spring.internal.sending.DatabasePaths;
-import io.escrowmq.spring.internal.sending.NoDatabasePath;
-import io.escrowmq.spring.internal.sending.PlainSender;
 import java.util.Optional;
 
 /** Creates an application's {@link Outbox}. */
@@ -37,15 +33,6 @@ public final class Outboxes {
     SharedClient client =
         new SharedClient(
             address, settings.group().orElse(SharedClient.UNNAMED), settings.compressBatches());
-    PlainSender plain = new PlainSender(client);
-    if (database.isPresent()) {
-      return new Outbox(plain, new DatabasePaths(plain, settings, database.get()), settings);
-    }
-    return new Outbox(
-        plain,
-        settings.transactions() == TransactionMode.AFTER_COMMIT
-            ? new AfterCommitPath(plain)
-            : new NoDatabasePath(),
-        settings);
+    return new Outbox(client, Implementation.load().sender(client, settings, database), settings);
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.spring;
 import static io.escrowmq.spring.EscrowTemplate.guarded;
 
 import io.escrowmq.light.internal.DeliveryTimeCheck;
+import io.escrowmq.spring.Implementation.Sender;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.SentHeaders;
@@ -155,10 +156,10 @@ public final class OutgoingMessage {
 
   /** See {@link EscrowTemplate#sendForReceipt}. */
   public SendReceipt sendForReceipt(Object payload) {
-    return submit(payload, (outbox, draft) -> outbox.send(draft, true));
+    return submit(payload, (sender, draft) -> sender.send(draft, true));
   }
 
-  SendReceipt submit(Object payload, BiFunction<Outbox, MessageDraft, SendReceipt> send) {
+  SendReceipt submit(Object payload, BiFunction<Sender, MessageDraft, SendReceipt> send) {
     return guarded(() -> template.observe(draftOf(payload), send));
   }
 

@@ -13,6 +13,7 @@ import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.saga.SagaState;
 import io.escrowmq.saga.StepCall;
+import io.escrowmq.spring.Implementation.Sender;
 import io.escrowmq.spring.internal.client.UnservedSagaCheck;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,7 +93,7 @@ public class Sagas implements BeanFactoryAware {
    */
   public <T> Optional<SagaEnd> startAndAwait(Saga<T> saga, String key, T input, Duration timeout) {
     Consumer<String> send =
-        body -> startMessage(saga, key).submit(body.getBytes(UTF_8), Outbox::sendAwaited);
+        body -> startMessage(saga, key).submit(body.getBytes(UTF_8), Sender::sendAwaited);
     return guarded(() -> {
       requireNoTransaction(saga);
       return results().startAndAwait(saga, key, input, timeout, send);

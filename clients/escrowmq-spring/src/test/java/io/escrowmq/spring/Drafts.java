@@ -6,6 +6,8 @@ import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.sending.MessageSender;
+import io.escrowmq.spring.internal.sending.PlainSender;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -46,5 +48,9 @@ public final class Drafts {
         null,
         Map.of(),
         null);
+  }
+
+  static Outbox outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
+    return new Outbox(plain.client(), new MessageSender(plain, path, settings), settings);
   }
 }

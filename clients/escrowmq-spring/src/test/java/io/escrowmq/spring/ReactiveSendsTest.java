@@ -77,9 +77,9 @@ class ReactiveSendsTest {
   @Test
   void aSendWithinIsRefusedOnWhateverThread() {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
-    Outbox outbox = new Outbox(nobody, new NoDatabasePath(), Drafts.settings("shop"));
+    Outbox outbox = Drafts.outbox(nobody, new NoDatabasePath(), Drafts.settings("shop"));
     TransactionalOperator transaction = TransactionalOperator.create(new Nothing());
-    Mono<Void> sending = Mono.fromRunnable(() -> outbox.send(MESSAGE, false));
+    Mono<Void> sending = Mono.fromRunnable(() -> outbox.sender().send(MESSAGE, false));
 
     for (Mono<Void> one :
         List.of(

@@ -88,7 +88,7 @@ class WhoseTransactionTest {
   private static EscrowTemplate template(CommitPath path) {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
     return new EscrowTemplate(
-        new Outbox(nobody, path, Drafts.settings("shop")), new ByteArrayMessageConverter());
+        Drafts.outbox(nobody, path, Drafts.settings("shop")), new ByteArrayMessageConverter());
   }
 
   private static void use(DataSource source) {

@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * paths. That work does not depend on the mode, because other instances may use or have used
  * another mode. Thread-safe.
  */
-public final class DatabasePaths implements CommitPath, AutoCloseable {
+public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   private static final Logger log = LoggerFactory.getLogger(DatabasePaths.class);
 
@@ -97,6 +98,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
    * Starts the background work. Logs a failure instead of throwing, so that the application starts
    * even if its database is unavailable or lacks tables that only some features need.
    */
+  @Override
   public void resume() {
     startBackgroundWork();
     checkTables();
@@ -104,6 +106,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
   }
 
   /** In the mode {@code auto}, an application needs no table until it sends in a transaction. */
+  @Override
   public Optional<String> missingTable() {
     if (mode == TransactionMode.AUTO && !joined) {
       return Optional.empty();
@@ -112,6 +115,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
     return missingTable;
   }
 
+  @Override
   public boolean failsAllSends() {
     return joined && missingTable.isPresent() && !database.listsTenants();
   }
@@ -138,6 +142,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
     return database.access().hasTable(table) ? Optional.empty() : Optional.of(problem);
   }
 
+  @Override
   public long flush(Duration timeout) {
     try {
       return outbox.flush(timeout);
@@ -147,6 +152,7 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
   }
 
   /** Connects ahead of the first message. If that fails, the first message connects. */
+  @Override
   public void connect() {
     try {
       if (selected().mode() == TransactionMode.HALF) {
@@ -158,10 +164,12 @@ public final class DatabasePaths implements CommitPath, AutoCloseable {
     }
   }
 
+  @Override
   public List<OutboxRelay> relays() {
     return outbox.relays();
   }
 
+  @Override
   public Optional<BusinessDatabase> enqueueDatabase() {
     return Optional.ofNullable(selection.get())
         .filter(it -> it.mode() == TransactionMode.ENQUEUE)

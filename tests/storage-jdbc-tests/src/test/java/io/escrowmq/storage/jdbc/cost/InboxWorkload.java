@@ -55,6 +55,8 @@ public final class InboxWorkload implements Workload {
         "MySQL only",
         "TableLocator: select 1 from information_schema",
         "MySQL only",
+        "Dialect: update",
+        "for the outbox",
         "PostgresFence: insert into",
         "measured, but recorded as two statements");
   }

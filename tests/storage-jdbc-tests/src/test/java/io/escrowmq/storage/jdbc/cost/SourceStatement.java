@@ -34,7 +34,7 @@ record SourceStatement(String className, String template) {
       Pattern.compile("\\w*(%(\\d\\$)?[sd]|<\\w+>|\\$?\\{\\w+})\\w*");
   private static final Pattern VALUE =
       Pattern.compile(
-          "'[^']*'|/\\*.*?\\*/|(?<!:):\\w+|\\b(true|false|null|epoch(?= from clock))\\b");
+          "'[^']*'|/\\*.*?\\*/|(?<!:):\\w+|\\b(true|false|null|epoch(?= from (clock|pg_postmaster)))\\b");
   private static final Pattern WORD = Pattern.compile("\\b[a-z_]\\w*");
 
   /**
