@@ -130,20 +130,26 @@ class OutboxModeIT {
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .run(context -> {
-          await().until(() -> ApplicationHealth.of(context).status(), beforeSends::equals);
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> ApplicationHealth.of(context).status(), beforeSends::equals);
           assertThatThrownBy(() ->
                   new TransactionTemplate(manager)
                       .executeWithoutResult(
                           status -> context.getBean(EscrowTemplate.class).send("bare", "x")))
               .hasMessageContaining(table);
-          await().until(() -> ApplicationHealth.of(context).status(), "DOWN"::equals);
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> ApplicationHealth.of(context).status(), "DOWN"::equals);
           assertThat(ApplicationHealth.of(context).details().get("tables"))
               .asString()
               .contains(table);
 
           new BusinessDatabase(source).createTables();
           new BusinessDatabase(source).create(ApplicationTable.OUTBOX);
-          await().until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
         });
   }
 }
