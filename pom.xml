@@ -58,6 +58,7 @@
     <module>tools/command-line</module>
     <module>mq-server</module>
     <module>tests/compatibility-tests</module>
+    <module>tests/frozen-programs</module>
     <module>tests/client-tests/starter</module>
     <module>tools/packaging</module>
     <module>tests/mq-server-tests</module>

@@ -1,0 +1,104 @@
+package io.escrowmq.frozen;
+
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs the programs that were written for earlier releases. If one fails, correct the product,
+ * never the program. The output of each program is in {@code target/runs}.
+ */
+final class FrozenProgramsIT {
+
+  private static final Path RELEASES = Path.of("src/test/resources/releases").toAbsolutePath();
+
+  /** With one queue, an application's last message follows any duplicate. */
+  private static final List<String> SETTINGS = List.of("--escrowmq.topics.default-queues=1");
+
+  @AutoClose private static DevPostgres postgres;
+  @AutoClose private static ServerProcess server;
+
+  @BeforeAll
+  static void start() {
+    postgres = DevPostgres.start();
+    server =
+        ServerProcess.startQuickly(
+            ServerProcess.jar(), ServerProcess.newFolder("frozen"), SETTINGS);
+  }
+
+  static List<String> releases() throws IOException {
+    try (Stream<Path> folders = Files.list(RELEASES)) {
+      return folders.map(it -> it.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theApplicationRunsOnThisBuild(String release) throws Exception {
+    Build.CURRENT.runApplication(
+        Build.CURRENT.compile(RELEASES.resolve(release)),
+        postgres.url("current_" + release),
+        connectTo(server));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theScriptRunsOnThisBuild(String release) throws Exception {
+    Build.CURRENT.runScript(RELEASES.resolve(release), server, 1);
+  }
+
+  /** One store and one database go through an upgrade, and through a rollback of the library. */
+  @Tag("campaign")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theProgramsRunOnTheirReleaseAndThroughAnUpgrade(String release) throws Exception {
+    Build old = Build.ofRelease(release);
+    Path program = RELEASES.resolve(release);
+    String compiled = old.compile(program);
+    String database = postgres.url("upgraded_" + release);
+    try (ServerProcess upgraded =
+        ServerProcess.start(
+            old.serverJar(),
+            ServerProcess.newFolder(release),
+            List.of("-Xmx768m", "-XX:TieredStopAtLevel=1"),
+            SETTINGS)) {
+      old.runApplication(compiled, database, connectTo(upgraded));
+      old.runScript(program, upgraded, 1);
+
+      upgraded.stop();
+      upgraded.restart(Build.CURRENT.serverJar());
+
+      old.runScript(program, upgraded, 2);
+      Build.CURRENT.runScript(program, upgraded, 3);
+      for (Build library : List.of(old, Build.CURRENT, old)) {
+        library.runApplication(compiled, database, connectTo(upgraded));
+      }
+    }
+  }
+
+  @Test
+  void theReadmeHasAllThatItsExampleNeeds() throws Exception {
+    Build.CURRENT.runApplication(
+        Build.CURRENT.compile(ReadmeExample.write(server.nameServer())),
+        postgres.url("readme"),
+        "--spring.flyway.enabled=false",
+        "--spring.sql.init.mode=always");
+  }
+
+  private static String connectTo(ServerProcess server) {
+    return "--escrowmq.client.servers=" + server.nameServer();
+  }
+}
