@@ -77,6 +77,7 @@ final class StoreWorkload implements Workload {
         Map.entry("MySqlFamilyDialect: select 1 from dual", noTable),
         Map.entry("BucketTables: select bool_and", noTable),
         Map.entry("JdbcRetentionTask: select a.pid", noTable),
+        Map.entry("JournalCheck: insert ignore", "a variant of the measured insert, for MySQL"),
         Map.entry("MySqlFamilyDialect: replace into", mySql),
         Map.entry("SqlDialect: select max(group_no)", mySql),
         Map.entry("QueueHeadLoader: select q.queue_id, q.topic", mySql),
