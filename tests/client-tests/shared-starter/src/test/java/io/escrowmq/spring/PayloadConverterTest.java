@@ -209,6 +209,7 @@ class PayloadConverterTest {
   }
 
   @Test
+  @SuppressWarnings("UnnecessaryStringBuilder") // the type under test
   void truncatedTextAndTextBuffersArrive() {
     assertThat(fixture.read(fixture.sent("a😀".substring(0, 2)), String.class)).isEqualTo("a?");
     for (Object sent : List.of(new StringBuilder("a b"), "\"a b\"")) {

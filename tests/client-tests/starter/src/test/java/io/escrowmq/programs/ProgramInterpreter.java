@@ -123,7 +123,7 @@ final class ProgramInterpreter {
   }
 
   private void bookWithFailedSend(int choice, Scope scope) {
-    FailingSend stage = FailingSend.values()[choice % FailingSend.values().length];
+    FailingSend stage = List.of(FailingSend.values()).get(choice % FailingSend.values().length);
     Runnable send =
         () -> assertThatThrownBy(() -> stage.call(application.bean(Outbox.class), topic));
     Booking booking = lock(choice, scope);

@@ -134,13 +134,15 @@ class StepTransactionEndIT {
   @Test
   void anAnswerAfterTheEndOfATransactionIsCommitted(TestServer.Running server) {
     Saga<String> saga = Saga.of("late-payout", String.class).step("late-approval", it -> it);
-    List<String> keys = List.of("after-commit", "after-completion");
+    List<String> keys = List.of("after-commit", "rejoined", "after-completion");
     application(server, server.postgres().url("step_ends"))
         .run(context -> {
           Sagas sagas = context.getBean(Sagas.class);
           Map<String, String> tokens = context.getBean(Steps.class).tokens;
           keys.forEach(key -> sagas.start(saga, key, key));
-          await().atMost(MINUTE).until(() -> tokens.size() == 2);
+          await().atMost(MINUTE).until(() -> tokens.size() == keys.size());
+          TransactionTemplate transaction =
+              new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
           List<AnswerOutcome> outcomes = new ArrayList<>();
           TransactionSynchronization answers =
               new TransactionSynchronization() {
@@ -151,18 +153,19 @@ class StepTransactionEndIT {
 
                 @Override
                 public void afterCompletion(int status) {
+                  outcomes.add(
+                      transaction.execute(_ -> sagas.answer(tokens.get("rejoined"), null)));
                   outcomes.add(sagas.refuse(tokens.get("after-completion"), "declined"));
                 }
               };
 
-          new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-              .executeWithoutResult(
-                  _ -> TransactionSynchronizationManager.registerSynchronization(answers));
+          transaction.executeWithoutResult(
+              _ -> TransactionSynchronizationManager.registerSynchronization(answers));
 
-          assertThat(outcomes).containsExactly(AnswerOutcome.ACCEPTED, AnswerOutcome.ACCEPTED);
+          assertThat(outcomes).hasSameSizeAs(keys).containsOnly(AnswerOutcome.ACCEPTED);
           assertThat(keys)
               .map(key -> sagas.awaitEnd(saga, key, MINUTE).orElseThrow().complete())
-              .containsExactly(true, false);
+              .containsExactly(true, true, false);
         });
   }
 }
