@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class SagaServices implements SmartLifecycle {
 
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
+  private final Supplier<SagaJson> json;
 
   /** The subscriptions, keyed by a description of the step or saga. */
   private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
@@ -49,7 +51,14 @@ public final class SagaServices implements SmartLifecycle {
    * @param createsTables whether {@code escrow_step} is created if it is missing
    */
   public SagaServices(ConfigurableListableBeanFactory beans, TablePolicy createsTables) {
+    this(beans, createsTables, () -> beans.getBean(SagaJson.class));
+  }
+
+  /** Creates a service that uses the given JSON converter instead of the bean. */
+  public SagaServices(
+      ConfigurableListableBeanFactory beans, TablePolicy createsTables, Supplier<SagaJson> json) {
     this.beans = beans;
+    this.json = json;
     this.createsTables = createsTables;
   }
 
@@ -90,12 +99,7 @@ public final class SagaServices implements SmartLifecycle {
   }
 
   private EscrowSagas newSagas() {
-    SagaJson json = beans.getBean(SagaJson.class);
-    String required = "" + beans.resolveEmbeddedValue("${escrowmq.client.require-primitives:}");
-    if (required.strip().matches("(?i)true|on|yes|1")) {
-      json = json.requiringPrimitives();
-    }
-    EscrowSagas sagas = new EscrowSagas(beans.getBean(Outbox.class).client().get(), json);
+    EscrowSagas sagas = new EscrowSagas(beans.getBean(Outbox.class).client().get(), json.get());
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
 

@@ -288,20 +288,23 @@ public class EscrowAutoConfiguration {
         ObjectProvider<SagaServices> services,
         PayloadConverters payloads) {
       return new Sagas(
-          template::getObject,
-          () ->
-              payloads.requirePrimitives()
-                  ? json.getObject().requiringPrimitives()
-                  : json.getObject(),
-          services::getObject);
+          template::getObject, () -> configured(json.getObject(), payloads), services::getObject);
     }
 
     @Bean
     @ConditionalOnMissingBean
     SagaServices escrowSagaServices(
-        ConfigurableListableBeanFactory beans, EscrowClientProperties properties) {
+        ConfigurableListableBeanFactory beans,
+        EscrowClientProperties properties,
+        PayloadConverters payloads) {
       return new SagaServices(
-          beans, database -> TableCreator.isWanted(database, properties.createTables()));
+          beans,
+          database -> TableCreator.isWanted(database, properties.createTables()),
+          () -> configured(beans.getBean(SagaJson.class), payloads));
+    }
+
+    private static SagaJson configured(SagaJson json, PayloadConverters payloads) {
+      return payloads.requirePrimitives() ? json.requiringPrimitives() : json;
     }
   }
 

@@ -2,9 +2,9 @@ package io.escrowmq.spring.boot;
 
 import io.cloudevents.spring.messaging.CloudEventMessageConverter;
 import io.escrowmq.spring.PayloadConverter;
+import io.escrowmq.spring.SetupException;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
@@ -40,9 +40,9 @@ record PayloadConverters(
 
   MessageHandlerMethodFactory methodFactory(ObjectProvider<MessageHandlerMethodFactory> declared) {
     if (requirePrimitives && declared.getIfAvailable() != null) {
-      LoggerFactory.getLogger(PayloadConverters.class)
-          .warn(
-              "escrowmq.client.require-primitives does not apply to your MessageHandlerMethodFactory. Give it a PayloadConverter with requiringPrimitives()");
+      throw new SetupException(
+          "escrowmq.client.require-primitives cannot apply to your MessageHandlerMethodFactory",
+          "Remove that bean; or remove the setting, and give the factory a PayloadConverter with requiringPrimitives().");
     }
     return declared.getIfAvailable(() -> all().methodFactory());
   }

@@ -21,6 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.handler.annotation.support.DefaultMessageHandlerMethodFactory;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Isolation;
@@ -158,5 +159,15 @@ class ListenersStartTest {
                       .read(empty, PayloadType.of(Credit.class)))
               .hasMessageContaining("[cents] are required");
         });
+  }
+
+  @Test
+  void aFactoryThatWouldNotRequirePrimitivesIsRefused() {
+    application
+        .withPropertyValues("escrowmq.client.require-primitives=true")
+        .withUserConfiguration(Reading.class)
+        .withBean(DefaultMessageHandlerMethodFactory.class)
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("requiringPrimitives()"));
   }
 }

@@ -212,7 +212,7 @@ class PayloadConverterTest {
   @SuppressWarnings("UnnecessaryStringBuilder") // the type under test
   void truncatedTextAndTextBuffersArrive() {
     assertThat(fixture.read(fixture.sent("a😀".substring(0, 2)), String.class)).isEqualTo("a?");
-    for (Object sent : List.of(new StringBuilder("a b"), "\"a b\"")) {
+    for (Object sent : List.of(new StringBuilder("b a").reverse(), "\"a b\"")) {
       assertThat(fixture.read(fixture.sent(sent), StringBuilder.class)).hasToString("a b");
     }
   }

@@ -21,6 +21,11 @@ import org.springframework.util.ReflectionUtils;
 /** Delivers payloads to methods without a server, with the Jackson of the Spring version in use. */
 public final class PayloadFixture {
 
+  /** Has the name of a payload class in another package. */
+  public interface Payment {
+record Completed(long cents) {}
+}
+
   final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
   final PayloadConverter converter;
   final EscrowTemplate template;

@@ -185,8 +185,7 @@ final class TypeDispatcher implements ListenerMethod {
   private boolean isCopy(String own, String sent) {
     String outer = simpleName(own, 1);
     boolean sameOuter = outer.isEmpty() || List.of("", outer).contains(simpleName(sent, 1));
-    return isNestedInListener(own)
-        || (sameOuter && (own.startsWith(listener.getPackageName() + ".") || !isOnClassPath(sent)));
+    return isNestedInListener(own) || (sameOuter && !isOnClassPath(sent));
   }
 
   private boolean isNestedInListener(String className) {

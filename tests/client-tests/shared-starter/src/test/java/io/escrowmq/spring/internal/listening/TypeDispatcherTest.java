@@ -190,7 +190,9 @@ class TypeDispatcherTest {
   @Test
   void aDoubtfulClassIsRefusedDespiteADefault() throws Exception {
     IncomingMessage refund = from("Completed", "shop.Refund$Completed");
+    IncomingMessage ofOtherPackage = fixture.sent(new PayloadFixture.Payment.Completed(1));
 
+    assertThatThrownBy(() -> call(new Payments(), ofOtherPackage)).hasMessageContaining("cannot tell");
     assertThatThrownBy(() -> call(new Payments(), refund)).hasMessageContaining("@EscrowHandler.TypeName");
     assertThatThrownBy(() -> call(new WithRefunds(), from("Completed", null))).hasMessageContaining("@EscrowHandler.TypeName");
     assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
