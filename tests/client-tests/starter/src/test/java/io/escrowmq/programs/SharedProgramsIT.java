@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -218,7 +219,8 @@ final class SharedProgramsIT {
     String prefix = "shared_" + database + "_";
     run(prefix + "snapshot", urlOfSchema, setLevel + "repeatable read", Style.DIRECT);
     for (Style style : Style.values()) {
-      run(prefix + style.ordinal(), urlOfSchema, setLevel + "read committed", style);
+      String name = prefix + style.name().toLowerCase(Locale.ROOT);
+      run(name, urlOfSchema, setLevel + "read committed", style);
     }
     softly.assertAll();
   }
