@@ -27,9 +27,13 @@ public final class JournalKeys {
   /** Begins the origin in a key. Release 1.0.0 has random digits in that place. */
   private static final String ORIGIN_MARK = "ffff";
 
+  /** Replaces the {@link #ORIGIN_MARK} if the sender can reach only one server. */
+  private static final String SINGLE_POOL_MARK = "fffe";
+
   private static final HexFormat HEX = HexFormat.of();
 
   private final String prefix;
+  private final String mark;
   private final String instance = JournalRandomness.name().substring(0, 6);
   private final AtomicLong counter =
       new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
@@ -38,7 +42,8 @@ public final class JournalKeys {
    * The prefix covers the servers, because only the cluster that holds a transaction can tell the
    * cleaner that its row is obsolete. One group uses two clusters during a migration.
    */
-  public JournalKeys(String group, String cluster) {
+  public JournalKeys(String group, String cluster, boolean singlePool) {
+    this.mark = singlePool ? SINGLE_POOL_MARK : ORIGIN_MARK;
     String servers = Stream.of(cluster.split(";", -1)).sorted().collect(Collectors.joining(";"));
     this.prefix = hash(group, servers).substring(0, 8) + "-";
   }
@@ -56,8 +61,7 @@ public final class JournalKeys {
   /** Returns a key for the row that a login writes into the journal at a location. */
   public String next(String journalId, String location, DatabaseLogin login, long timeMs) {
     String unique = instance + HEX.toHexDigits(counter.incrementAndGet(), 6);
-    String origin =
-        ORIGIN_MARK + digest(location, login.route()) + digest(location, login.instance());
+    String origin = mark + digest(location, login.route()) + digest(location, login.instance());
     return boundAt(timeMs) + "-" + journalId + "-" + unique + origin;
   }
 
@@ -69,13 +73,22 @@ public final class JournalKeys {
    */
   public static boolean belongsTo(String key, JournalTable table, Set<String> ids)
       throws SQLException {
-    Matcher parts = KEY.matcher(key);
-    if (!parts.matches() || !parts.group(3).startsWith(ORIGIN_MARK)) {
+    String origin = originOf(key);
+    if (!origin.startsWith(ORIGIN_MARK) && !isFromSinglePool(key)) {
       return journalId(key).filter(ids::contains).isPresent();
     }
     String location = table.location();
-    return parts.group(3).startsWith(ORIGIN_MARK + digest(location, table.login().route()))
-        || parts.group(3).endsWith(digest(location, table.login().instance()));
+    return origin.startsWith(digest(location, table.login().route()), ORIGIN_MARK.length())
+        || origin.endsWith(digest(location, table.login().instance()));
+  }
+
+  static boolean isFromSinglePool(String key) {
+    return originOf(key).startsWith(SINGLE_POOL_MARK);
+  }
+
+  private static String originOf(String key) {
+    Matcher parts = KEY.matcher(key);
+    return parts.matches() ? parts.group(3) : "";
   }
 
   private static String digest(String location, String server) {

@@ -162,14 +162,20 @@ public final class JournalTable {
     return PooledConnections.withReadCommitted(connection, same -> delete(keys));
   }
 
-  /** Returns whether the starter may have written the key's row into another journal. */
+  /**
+   * For the server's SQL check: returns whether the starter may have written the key's row into
+   * another journal.
+   */
   public boolean mayBeForeign(String key) throws SQLException {
     Set<String> ids = new HashSet<>();
     for (String name : names()) {
       ids.add(JournalKeys.idOf(name, location(), ""));
       ids.add(JournalKeys.idOf(name, location(), login().url()));
     }
-    return !JournalKeys.belongsTo(key, this, ids);
+    // An operator has named this database as the group's, and a single pool reaches no clone of it.
+    boolean only =
+        JournalKeys.isFromSinglePool(key) && ids.contains(JournalKeys.journalId(key).orElse(""));
+    return !only && !JournalKeys.belongsTo(key, this, ids);
   }
 
   public boolean isEmpty() throws SQLException {

@@ -106,7 +106,7 @@ final class JournalCheckIT {
 
       assertThat(check.settle(released.formatted(tenant))).isEmpty();
       assertThat(check.settle(released.formatted(own))).contains(Verdict.ROLLED_BACK);
-      JournalKeys keys = new JournalKeys("bank", "a:9876");
+      JournalKeys keys = new JournalKeys("bank", "a:9876", false);
       DatabaseLogin login = table.login();
       DatabaseLogin restarted = new DatabaseLogin(url, login.server(), login.user(), "earlier");
       DatabaseLogin otherUser = new DatabaseLogin(url, "alias", "teller", login.instance());
@@ -117,6 +117,12 @@ final class JournalCheckIT {
       }
       assertThat(check.settle(keys.next(own, table.location(), clone, 1))).isEmpty();
       assertThat(check.settle(keys.next(tenant, "bank.south", login, 1))).isEmpty();
+
+      JournalKeys singlePool = new JournalKeys("bank", "a:9876", true);
+      DatabaseLogin beforeFailover = new DatabaseLogin(url, "alias", "teller", "earlier");
+      assertThat(check.settle(singlePool.next(own, table.location(), beforeFailover, 1)))
+          .contains(Verdict.ROLLED_BACK);
+      assertThat(check.settle(singlePool.next(tenant, "bank.south", login, 1))).isEmpty();
 
       table.tryInsert(released.formatted(tenant));
       assertThat(check.settle(released.formatted(tenant))).contains(Verdict.COMMITTED);

@@ -46,7 +46,7 @@ final class HalfProducer {
     this.transactions =
         client.get().transactions(group, journals::outcome).timeout(timeout).ordered();
     this.journals = journals;
-    this.keys = new JournalKeys(group, client.address().servers());
+    this.keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
     this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);
   }
 

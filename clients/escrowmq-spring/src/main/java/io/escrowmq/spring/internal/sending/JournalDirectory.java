@@ -20,9 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /**
  * Identifies the journals of an application, one for each tenant, and reads the outcome of a
@@ -36,6 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class JournalDirectory {
 
   private static final Logger log = LoggerFactory.getLogger(JournalDirectory.class);
+
+  /** The classes of pools and drivers, which connect to one address. */
+  private static final String PLAIN_SOURCES =
+      "(com.zaxxer|org.apache.(commons|tomcat)|com.alibaba.druid|com.mchange|oracle|org.postgresql"
+          + "|org.mariadb|com.mysql|org.h2|org.springframework.jdbc.datasource.(Simple)?Driver).*";
 
   private static final long NAMING_WAIT_MS = 2_000;
 
@@ -76,6 +83,14 @@ public final class JournalDirectory {
                   .forEach((key, target) -> all.put("target " + key, database.on(target))));
     }
     return all;
+  }
+
+  /** Returns whether the data source is known not to route. Any other wrapper might. */
+  boolean hasSinglePool() {
+    DataSource source = DatabaseAccess.target(database.source());
+    DataSource pool =
+        source instanceof LazyConnectionDataSourceProxy lazy ? lazy.getTargetDataSource() : source;
+    return !hasTenants && pool != null && pool.getClass().getName().matches(PLAIN_SOURCES);
   }
 
   /** Returns the journal that a connection probably reaches. */

@@ -23,10 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
 /** Tests which journal answers a check-back, and which rows the cleaner deletes. */
 class JournalsTest {
@@ -37,7 +40,7 @@ class JournalsTest {
   private static final DatabaseLogin LOGIN = new DatabaseLogin("", "bank:5432", "teller", "1");
   private static final String NAME = "0123456789ab";
 
-  private final JournalKeys keys = new JournalKeys("bank", CLUSTER);
+  private final JournalKeys keys = new JournalKeys("bank", CLUSTER, false);
   private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
   /** Returns a schema that has the same name row as all others, as if cloned from a template. */
@@ -124,6 +127,17 @@ class JournalsTest {
   }
 
   @Test
+  void onlyAPlainDataSourceIsASinglePool() {
+    DriverManagerDataSource plain = new DriverManagerDataSource(url);
+
+    assertThat(
+            List.<DataSource>of(
+                plain, new TransactionAwareDataSourceProxy(plain), new DelegatingDataSource(plain)))
+        .map(it -> new JournalDirectory(new BusinessDatabase(it).access()).hasSinglePool())
+        .containsExactly(true, true, false);
+  }
+
+  @Test
   void keysOfReleasedVersionsAreAnswered() throws SQLException {
     BusinessDatabase north = cloned("north");
     BusinessDatabase south = cloned("south");
@@ -150,14 +164,14 @@ class JournalsTest {
     BusinessDatabase application =
         cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.access().source())));
     String id = id(application, south);
-    JournalKeys stopped = new JournalKeys("bank", CLUSTER);
+    JournalKeys stopped = new JournalKeys("bank", CLUSTER, false);
     String undecided = stopped.next(id, "", LOGIN, OLD_MS);
     List<String> kept =
         List.of(
             undecided,
             stopped.next(id, "", LOGIN, NOW_MS),
-            new JournalKeys("bank", "other:9876").next(id, "", LOGIN, OLD_MS),
-            new JournalKeys("shop", CLUSTER).next(id, "", LOGIN, OLD_MS),
+            new JournalKeys("bank", "other:9876", false).next(id, "", LOGIN, OLD_MS),
+            new JournalKeys("shop", CLUSTER, false).next(id, "", LOGIN, OLD_MS),
             NAME + ".1",
             "order-7",
             keys.boundAt(1) + "-plain");
@@ -184,7 +198,7 @@ class JournalsTest {
     JournalCleaner cleaner =
         new JournalCleaner(new JournalDirectory(database.access()), keys, Optional::empty);
     String foreign =
-        row(database, new JournalKeys("bank", CLUSTER).next(id, "", LOGIN, OLD_MS), "C");
+        row(database, new JournalKeys("bank", CLUSTER, false).next(id, "", LOGIN, OLD_MS), "C");
     String unconfirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
     String confirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
     cleaner.onHeld(unconfirmed);
