@@ -260,7 +260,7 @@ final class SharedProgramsIT {
 
   private void verify(Bank bank, List<Call> calls, String description) {
     await(description)
-        .atMost(Duration.ofSeconds(120))
+        .atMost(Duration.ofMinutes(2))
         .until(() -> bank.announced.contains(PROGRAMS));
     List<Integer> paid = bank.sql.queryForList("select id from payout", Integer.class);
     softly
