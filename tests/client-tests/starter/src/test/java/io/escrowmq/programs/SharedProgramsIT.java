@@ -259,9 +259,7 @@ final class SharedProgramsIT {
   }
 
   private void verify(Bank bank, List<Call> calls, String description) {
-    await(description)
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> bank.announced.contains(PROGRAMS));
+    await(description).atMost(Duration.ofMinutes(2)).until(() -> bank.announced.contains(PROGRAMS));
     List<Integer> paid = bank.sql.queryForList("select id from payout", Integer.class);
     softly
         .assertThat(paid)
