@@ -127,6 +127,13 @@ public class EscrowTemplate {
         payload, message, () -> observe(message, (to, it) -> to.send(it, false)));
   }
 
+  CompletableFuture<?> sendOnceAsync(Object payload, MessageDraft message) {
+    return outbox
+        .events
+        .<CompletableFuture<?>>sendOnce(payload, message, () -> sendAsync(message, false))
+        .orElseGet(() -> CompletableFuture.completedFuture(true));
+  }
+
   TransactionMode mode() {
     return outbox.mode();
   }

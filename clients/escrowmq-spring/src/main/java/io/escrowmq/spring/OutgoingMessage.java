@@ -172,7 +172,7 @@ public final class OutgoingMessage {
   public CompletableFuture<Void> sendAsync(Object payload) {
     CompletableFuture<Void> stored = new CompletableFuture<>();
     CompletableFuture<?> unused =
-        guarded(() -> template.sendAsync(draftOf(payload), false))
+        guarded(() -> template.sendOnceAsync(payload, draftOf(payload)))
             .whenComplete((receipt, failure) -> {
               if (failure == null) {
                 stored.complete(null);

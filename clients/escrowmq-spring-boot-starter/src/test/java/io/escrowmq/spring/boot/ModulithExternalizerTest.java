@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,6 +32,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The conditions under which events are sent. */
 class ModulithExternalizerTest {
+  @AutoClose private final Socket unavailableServer = new Socket();
   private final List<Object> offered = new ArrayList<>();
 
   /** Records the events and selects none, so that no server is needed. */
@@ -105,6 +111,11 @@ class ModulithExternalizerTest {
           Map.entry("send publish", 1),
           Map.entry("publish,send", 1),
           Map.entry("publish publish send send", 2),
+          Map.entry("publish send send", 2),
+          Map.entry("send,publish,publish,publish", 3),
+          Map.entry("publish,send rollBack,send", 1),
+          Map.entry("publish,publish rollBack,send send", 2),
+          Map.entry("publish,sendAsync", 1),
           Map.entry("publish sendEqual", 2),
           Map.entry("publish sendElsewhere", 2),
           Map.entry("publish rollBack,send", 1),
@@ -112,13 +123,15 @@ class ModulithExternalizerTest {
 
   /** Without a relay, the rows of the outbox show what was sent. */
   @Test
-  void anEventIsRoutedAndSentOnceEvenIfTheApplicationForwardsIt() {
+  void anEventIsRoutedAndSentOnceEvenIfTheApplicationForwardsIt() throws IOException {
+    unavailableServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     DataSource source = new DriverManagerDataSource("jdbc:h2:mem:events;DB_CLOSE_DELAY=-1");
     JdbcTransactionManager manager = new JdbcTransactionManager(source);
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=127.0.0.1:1",
+            "escrowmq.client.servers=127.0.0.1:" + unavailableServer.getLocalPort(),
+            "escrowmq.client.send.without-transaction=outbox",
             "escrowmq.client.transactions=outbox",
             "escrowmq.client.relay.enabled=false",
             "topics.debits=debits")
@@ -163,6 +176,8 @@ class ModulithExternalizerTest {
     switch (step) {
       case "publish" -> context.publishEvent(event);
       case "send" -> messages.send("debits", event);
+      case "sendAsync" ->
+          CompletableFuture.runAsync(() -> messages.to("debits").sendAsync(event).join()).join();
       case "sendEqual" -> messages.send("debits", new Debited(event.account()));
       case "sendElsewhere" -> messages.send("audit", event);
       case "rollBack" -> status.setRollbackOnly();

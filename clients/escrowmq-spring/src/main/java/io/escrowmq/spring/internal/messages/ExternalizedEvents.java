@@ -8,8 +8,11 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,9 +35,7 @@ public final class ExternalizedEvents {
   /** Whether the objects of a class are tracked, which is also true once one was externalized. */
   private final Map<Class<?>, Boolean> tracked = new ConcurrentHashMap<>();
 
-  /** The value is true if the integration has sent the event, and false for the application. */
-  private final Map<SentEvent, Boolean> sent = new ConcurrentHashMap<>();
-
+  private final Map<SentEvent, Counts> sent = new ConcurrentHashMap<>();
   private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
   private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
 
@@ -48,8 +49,8 @@ public final class ExternalizedEvents {
     }
   }
 
-  /** Runs the send, unless the other of the two senders has sent this event. */
-  public void sendOnce(Object payload, MessageDraft draft, Runnable send) {
+  /** Runs the send, or returns empty if a message of the other sender takes its place. */
+  public <T> Optional<T> sendOnce(Object payload, MessageDraft draft, Supplier<T> send) {
     boolean externalized = payload instanceof Message<?> && payload.equals(EXTERNALIZING.get());
     Object event = payload instanceof Message<?> message ? message.getPayload() : payload;
     // Equal strings and numbers can be one object.
@@ -57,16 +58,12 @@ public final class ExternalizedEvents {
       tracked.put(event.getClass(), true);
     }
     if (!tracked.computeIfAbsent(event.getClass(), ExternalizedEvents::isAnnotated)) {
-      send.run();
-      return;
+      return Optional.of(send.get());
     }
-    SentEvent key = new SentEvent(event, draft);
-    Boolean first = sent.putIfAbsent(key, externalized);
-    if (first == null) {
-      key.track(send);
-    } else if (first == externalized) {
-      send.run();
-    } else if (reported.add(event.getClass())) {
+    Stream.generate(collected::poll).takeWhile(Objects::nonNull).forEach(sent::remove);
+    Counts counts = sent.computeIfAbsent(new SentEvent(event, draft), it -> new Counts());
+    Optional<T> result = new Call(counts, externalized).run(send);
+    if (result.isEmpty() && reported.add(event.getClass())) {
       log.warn(
           "Both the application and the Modulith integration send {} to {}. The second send of each"
               + " event is skipped, with its keys, ordering key and headers. Set"
@@ -74,6 +71,7 @@ public final class ExternalizedEvents {
           event.getClass().getName(),
           draft.topic());
     }
+    return result;
   }
 
   private static boolean isAnnotated(Class<?> type) {
@@ -82,29 +80,58 @@ public final class ExternalizedEvents {
             .isPresent("org.springframework.modulith.events.Externalized");
   }
 
-  /** Lasts as long as the event, because a listener may forward the event on any thread. */
-  private final class SentEvent extends WeakReference<Object>
-      implements TransactionSynchronization {
-    private final List<@Nullable Object> identity;
-    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(0));
+  /** An event gets as many messages as the sender with more calls has requested. */
+  private static final class Counts {
+    private final long[] callsBySender = new long[2];
+    private long messages;
 
-    SentEvent(Object event, MessageDraft draft) {
-      super(event, collected);
-      int content = System.identityHashCode(event) ^ draft.body().hashCode();
-      identity =
-          Arrays.<@Nullable Object>asList(content, draft.topic(), draft.tag(), draft.deliverAt());
+    /** Returns whether the call needs a message of its own. */
+    synchronized boolean add(int sender) {
+      boolean sends = ++callsBySender[sender] > messages;
+      messages += sends ? 1 : 0;
+      return sends;
     }
 
-    void track(Runnable send) {
-      Stream.generate(collected::poll).takeWhile(Objects::nonNull).forEach(sent::remove);
-      try {
-        send.run();
-      } catch (RuntimeException e) {
-        sent.remove(this);
-        throw e;
-      }
+    synchronized void remove(int sender, boolean sends) {
+      callsBySender[sender]--;
+      messages -= sends ? 1 : 0;
+    }
+  }
+
+  /** One call of a sender, which counts unless it fails or is rolled back. */
+  private static final class Call implements TransactionSynchronization {
+    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    private final Counts counts;
+    private final int sender;
+    private final boolean sends;
+    private boolean undone;
+
+    Call(Counts counts, boolean externalized) {
+      this.counts = counts;
+      this.sender = externalized ? 1 : 0;
+      this.sends = counts.add(sender);
+    }
+
+    <T> Optional<T> run(Supplier<T> send) {
       if (TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(this);
+      }
+      try {
+        T result = sends ? send.get() : null;
+        if (result instanceof CompletableFuture<?> pending) {
+          CompletableFuture<?> unused = pending.whenComplete((done, e) -> undoIf(e != null));
+        }
+        return Optional.ofNullable(result);
+      } catch (RuntimeException e) {
+        undoIf(true);
+        throw e;
+      }
+    }
+
+    private synchronized void undoIf(boolean failed) {
+      if (failed && !undone) {
+        undone = true;
+        counts.remove(sender, sends);
       }
     }
 
@@ -115,16 +142,24 @@ public final class ExternalizedEvents {
 
     @Override
     public void savepointRollback(Object savepoint) {
-      if (!laterSavepoints.contains(savepoint)) {
-        sent.remove(this);
-      }
+      undoIf(!laterSavepoints.contains(savepoint));
     }
 
     @Override
     public void afterCompletion(int status) {
-      if (status != STATUS_COMMITTED) {
-        sent.remove(this);
-      }
+      undoIf(status != STATUS_COMMITTED);
+    }
+  }
+
+  /** Lasts as long as the event, because a listener may forward the event on any thread. */
+  private final class SentEvent extends WeakReference<Object> {
+    private final List<@Nullable Object> identity;
+
+    SentEvent(Object event, MessageDraft draft) {
+      super(event, collected);
+      int content = System.identityHashCode(event) ^ draft.body().hashCode();
+      identity =
+          Arrays.<@Nullable Object>asList(content, draft.topic(), draft.tag(), draft.deliverAt());
     }
 
     @Override
