@@ -15,9 +15,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * receives events of several types in order. Each method has the parameters and the transaction of
  * a listener method.
  *
- * <p>The type of a message is its header {@value #TYPE_HEADER}, or its tag if no method receives
- * that type. Names are only compared; no class is loaded by them. A message for which there is no
- * method fails like a payload that cannot be converted.
+ * <p>The type of a message is its header {@value #TYPE_HEADER}, or else its tag. The tag also
+ * decides if no method receives that type and the tag is a declared name. Names are only compared;
+ * no class is loaded by them. A message for which there is no method fails like a payload that
+ * cannot be converted.
  */
 @Documented
 @Reflective(ListenerHints.class)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -228,6 +229,11 @@ class CustomPayloadsTest {
     }
   }
 
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+  static final class Enveloped {
+    public long cents;
+  }
+
   /** The type, its JSON with a placeholder, a complete replacement, and an incomplete one. */
   static Stream<Arguments> primitives() {
     String account = "{'cents':0,'open':false}";
@@ -241,6 +247,7 @@ class CustomPayloadsTest {
         arguments(Branch.class, "{'set':[{'cents':7,'open':true},?]}", account, renamed),
         arguments(Branch.class, "{'array':[null,?]}", account, renamed),
         arguments(Branch.class, "{'map':{'1':?}}", account, renamed),
+        arguments(Enveloped.class, "{'Enveloped':{?}}", "'cents':0", ""),
         arguments(Flat.class, "{'cents':1?}", ",'open':false", ""),
         arguments(Terse.class, "{?}", "'feeCents':0", ""),
         arguments(Terse.class, "{?:5}", "'feeCents'", "'fee_cents'"),

@@ -105,6 +105,17 @@ class HeadersTest {
     assertThat(MessageArguments.withHeaders(other).getHeaders().get("id", String.class)).isEqualTo("order-7");
   }
 
+  String ofOrder(@Header("id") UUID id, @Header("messageId") String order) {
+    return order;
+  }
+
+  @Test
+  void aHeaderWithTheSameTextKeepsTheSendersValue() throws Exception {
+    IncomingMessage message = fixture.sent("x", "id", "order-7", "messageId", "order-7");
+
+    assertThat(fixture.call(this, "ofOrder", message)).isEqualTo("order-7");
+  }
+
   Long converting(@Header("timestamp") String timestamp) {
     return DefaultConversionService.getSharedInstance().convert(timestamp, Long.class);
   }

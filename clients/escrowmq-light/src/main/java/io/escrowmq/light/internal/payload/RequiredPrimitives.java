@@ -101,6 +101,11 @@ public final class RequiredPrimitives {
 
   private void visitObject(
       String prefix, Map<String, String> sent, Object owner, Map<String, String> written) {
+    if (isWrapper(sent, owner, written)) {
+      sent.forEach(
+          (name, json) -> visit(prefix + name + ".", json, owner, written.getOrDefault(name, "")));
+      return;
+    }
     DeclaredMembers declared = DeclaredMembers.of(owner);
     Map<String, Field> unmatched = new LinkedHashMap<>(PayloadFields.of(owner));
     // The values of members that the library knows, but whose fields have unrelated names.
@@ -125,6 +130,16 @@ public final class RequiredPrimitives {
     });
     addUnsent(prefix, sent, owner, written, unmatched);
     addUnassigned(prefix, owner, unmatched.values(), withoutField);
+  }
+
+  /** Whether the only member is a type's name or a root name, whose value is the owner itself. */
+  private static boolean isWrapper(
+      Map<String, String> sent, Object owner, Map<String, String> written) {
+    String name = sent.size() == 1 ? sent.keySet().iterator().next() : "";
+    return written.size() == 1
+        && written.getOrDefault(name, "").startsWith("{")
+        && !PayloadFields.of(owner).containsKey(keyOf(name, owner))
+        && !DeclaredMembers.of(owner).accepts(name);
   }
 
   /** Adds the primitives that the library writes but has not read, and removes their fields. */

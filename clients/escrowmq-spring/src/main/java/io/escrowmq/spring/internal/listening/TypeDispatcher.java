@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.support.GenericMessage;
@@ -24,6 +26,7 @@ import org.springframework.util.ConcurrentLruCache;
 /** Passes each message to the {@link EscrowHandler} method for its type. Thread-safe. */
 final class TypeDispatcher implements ListenerMethod {
 
+  private static final Logger log = LoggerFactory.getLogger(TypeDispatcher.class);
   private static final int MAX_CACHED_NAMES = 256;
 
   /**
@@ -149,12 +152,31 @@ final class TypeDispatcher implements ListenerMethod {
     String sent = simpleName(names.className(), 0).equals(names.type()) ? names.className() : "";
     return find(sent, sent)
         .or(() -> find(names.type(), sent))
-        .or(() -> find(names.tag(), names.tag().equals(names.type()) ? sent : ""))
+        .or(() -> findByTag(names))
         .or(() -> defaults.stream().findFirst())
         .orElseThrow(() ->
             new MessageConversionException(
                 "%s has no @EscrowHandler method for the type '%s', the class '%s' or the tag '%s'; it handles %s. Add a method for the type, or one with isDefault = true"
                     .formatted(this, names.type(), sent, names.tag(), routes.keySet())));
+  }
+
+  /**
+   * A tag does not make an object of one class an object of another, unless its name is declared.
+   */
+  private Optional<Route> findByTag(Names names) {
+    if (names.type().isEmpty()) {
+      return find(names.tag(), "");
+    }
+    List<Route> tagged = routes.getOrDefault(names.tag(), List.of());
+    Optional<Route> declared = tagged.stream().filter(it -> it.className().isEmpty()).findFirst();
+    if (declared.isEmpty() && !tagged.isEmpty() && !names.tag().equals(names.type())) {
+      log.warn(
+          "{} ignores the tag {} of the type {}. To dispatch by this tag, add it to the types of its @EscrowHandler",
+          this,
+          names.tag(),
+          names.type());
+    }
+    return declared;
   }
 
   /** Returns the route of a name, and throws if the sender's class leaves a doubt. */

@@ -62,10 +62,11 @@ public final class ReceivedHeaders extends MessageHeaders {
   }
 
   /** Replaces a sender's value by the delivery's value that it hides; false if it hides none. */
+  @SuppressWarnings("ReferenceEquality") // another header may have the same text
   public boolean unhide(@Nullable Object sent) {
     for (Map.Entry<String, Object> own : delivery.entrySet()) {
-      if (!own.getValue().equals(sent)
-          && getRawHeaders().replace(own.getKey(), sent, own.getValue())) {
+      if (get(own.getKey()) == sent && !own.getValue().equals(sent)) {
+        getRawHeaders().put(own.getKey(), own.getValue());
         return true;
       }
     }

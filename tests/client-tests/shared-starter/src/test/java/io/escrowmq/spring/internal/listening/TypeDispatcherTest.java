@@ -206,6 +206,12 @@ class TypeDispatcherTest {
   }
 
   @Test
+  void aTagDoesNotTurnAnObjectIntoAnotherClass() throws Exception {
+    assertThat(call(new Payments(), fixture.json("{'cents':1}", "TAGS", "Fee"))).isEqualTo("fee");
+    assertThat(call(new Payments(), fixture.sent(new Refund.Fee(1), "TAGS", "Fee"))).isEqualTo("other");
+  }
+
+  @Test
   void aDeclaredNameReplacesTheClass() throws Exception {
     IncomingMessage fee = fixture.sent(new Refund.Fee(1));
 
