@@ -153,18 +153,18 @@ final class ProgramInterpreter {
 
   private void bookWithNotice(int choice, Scope scope) {
     Booking booking = book(choice, scope);
-    Runnable send =
+    Runnable action =
         () -> {
-          send(booking, NOTICE);
+          if (choice % 5 < 2) {
+            send(booking, NOTICE);
+          } else {
+            // Like a @Transactional method, the template joins the transaction that has ended.
+            new TransactionTemplate(manager).executeWithoutResult(status -> send(booking, NOTICE));
+          }
           if (!faults.crashed().isDone()) {
             notices.add(booking.id);
           }
         };
-    // Like a @Transactional method, the template joins the transaction that has ended.
-    Runnable action =
-        choice % 5 < 2
-            ? send
-            : () -> new TransactionTemplate(manager).executeWithoutResult(status -> send.run());
     switch (choice % 3) {
       case 0 -> application.publish(new TenantApplication.Committed(action));
       case 1 -> application.publish(new TenantApplication.Completed(action));

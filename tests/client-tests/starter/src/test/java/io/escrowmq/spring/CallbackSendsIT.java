@@ -24,12 +24,15 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.messaging.converter.ByteArrayMessageConverter;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -55,6 +58,7 @@ class CallbackSendsIT {
     observer.execute(
         """
         create table written (id serial, text text);
+        create table debit (cents int check (cents > 0));
         create function record() returns trigger language plpgsql as
           $$ begin insert into written (text) values (convert_from(new.body, 'UTF8')); return new; end $$;
         create trigger record after insert on escrow_outbox for each row execute function record()
@@ -79,6 +83,8 @@ class CallbackSendsIT {
           List.of(
               text -> bank.commit(() -> bank.send(text)),
               bank::send,
+              text -> within(bank, Propagation.SUPPORTS, () -> bank.send(text)),
+              text -> within(bank, Propagation.NOT_SUPPORTED, () -> bank.send(text)),
               text -> bank.to(bank.name).sendAsync(text).join());
       List<String> expected = new ArrayList<>();
       Runnable callback =
@@ -88,6 +94,12 @@ class CallbackSendsIT {
                 expected.add(text);
                 sender.accept(text);
               });
+      boolean openInView = jpa && autoCommit;
+      if (openInView) {
+        TransactionSynchronizationManager.bindResource(
+            entities.getObject(),
+            new EntityManagerHolder(entities.getObject().createEntityManager()));
+      }
       for (String end : List.of("commit", "rollback", "read-only")) {
         TransactionTemplate outer =
             new TransactionTemplate(bank.transaction.getTransactionManager());
@@ -102,9 +114,53 @@ class CallbackSendsIT {
           }
         });
       }
+      if (openInView) {
+        Object view = TransactionSynchronizationManager.unbindResource(entities.getObject());
+        ((EntityManagerHolder) view).getEntityManager().close();
+      }
 
-      assertThat(written()).hasSize(15).isEqualTo(expected);
+      assertThat(written()).hasSize(25).isEqualTo(expected);
       assertThat(bank.delivered()).isEqualTo(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OUTBOX, true", "OUTBOX, false", "HALF, true", "AFTER_COMMIT, true"})
+  void aTransactionalMethodInACallbackSendsOnlyWithItsDebit(
+      TransactionMode mode, boolean autoCommit) {
+    pool.setAutoCommit(autoCommit);
+    pool.setMaximumPoolSize(2);
+    try (SendingApplication bank =
+        new SendingApplication(running, mode, new BusinessDatabase(pool))) {
+      for (int cents : List.of(-1, 5)) {
+        Runnable payment =
+            () -> {
+              bank.send("pay " + cents);
+              bank.sql.update("insert into debit values (?)", cents);
+            };
+        bank.commit(() -> afterCompletion(() -> bank.commit(payment)));
+      }
+      // The failure of a joined method leaves a rollback-only mark on the connection.
+      bank.transaction.executeWithoutResult(status -> {
+        afterCompletion(() -> bank.commit(() -> bank.send("failed")));
+        bank.transaction.executeWithoutResult(TransactionStatus::setRollbackOnly);
+        status.setRollbackOnly();
+      });
+
+      assertThat(debits()).containsExactly(5);
+      assertThat(bank.delivered()).containsExactly("pay 5", "failed");
+    }
+  }
+
+  @Test
+  void aCallbackWritesItsRowAfterAnotherHasFailed() {
+    try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
+      bank.commit(() -> {
+        afterCompletion(() -> bank.sql.update("insert into debit values (-1)"));
+        afterCompletion(() -> bank.send("notice"));
+      });
+
+      assertThat(written()).containsExactly("notice");
     }
   }
 
@@ -138,11 +194,13 @@ class CallbackSendsIT {
       assertThatThrownBy(() ->
               bank.commit(() -> {
                 bank.send("payment");
+                afterCompletion(() -> bank.sql.update("insert into debit values (5)"));
                 afterCompletion(() -> bank.send("failed"));
               }))
           .isInstanceOf(UnexpectedRollbackException.class);
 
       assertThat(written()).containsExactly("failed");
+      assertThat(debits()).containsExactly(5);
     }
   }
 
@@ -187,10 +245,12 @@ class CallbackSendsIT {
       List<SendReceipt> receipts = new ArrayList<>();
       bank.commit(() ->
           afterCompletion(() -> {
+            bank.sql.update("insert into debit values (5)");
             receipts.add(bank.to(bank.name).sendForReceipt("receipt"));
             bank.to(bank.name).header("note", "\0").send("no row");
           }));
 
+      assertThat(debits()).containsExactly(5);
       assertThat(receipts.get(0).place()).isPresent();
       assertThat(written()).isEmpty();
       assertThat(bank.delivered()).containsExactly("receipt", "no row");
@@ -236,6 +296,16 @@ class CallbackSendsIT {
         Optional.empty(),
         true,
         setting);
+  }
+
+  private static void within(SendingApplication bank, Propagation propagation, Runnable work) {
+    TransactionTemplate scope = new TransactionTemplate(bank.transaction.getTransactionManager());
+    scope.setPropagationBehavior(propagation.value());
+    scope.executeWithoutResult(status -> work.run());
+  }
+
+  private List<Integer> debits() {
+    return observer.queryForList("select cents from debit", Integer.class);
   }
 
   private List<String> written() {

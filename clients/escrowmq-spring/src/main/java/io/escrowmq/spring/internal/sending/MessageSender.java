@@ -10,6 +10,7 @@ import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.spring.internal.transactions.OwnTransaction;
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -29,7 +31,7 @@ public final class MessageSender implements Implementation.Sender {
 
   private final PlainSender plain;
   private final CommitPath path;
-  private final CommitPath afterCommit;
+  private final AfterCommitPath afterCommit;
   private final OutboxSettings settings;
 
   public MessageSender(PlainSender plain, CommitPath path, OutboxSettings settings) {
@@ -63,9 +65,17 @@ public final class MessageSender implements Implementation.Sender {
     }
     return commitRow(message, phase, forReceipt)
         .orElseGet(() ->
-            phase == Phase.AFTER_COMMIT
-                ? join(afterCommit, message, forReceipt)
-                : plain.send(message));
+            switch (phase) {
+              case AFTER_COMMIT -> join(afterCommit, message, forReceipt);
+              case REJOINED -> sendOnReturn(message);
+              case NONE, OPEN, AFTER_COMPLETION -> plain.send(message);
+            });
+  }
+
+  private SendReceipt sendOnReturn(MessageDraft message) {
+    String id = MessageDraft.newId();
+    afterCommit.sendOnReturn(message.withId(id));
+    return new SendReceipt(id, Optional.empty());
   }
 
   @Override
@@ -119,6 +129,10 @@ public final class MessageSender implements Implementation.Sender {
               + " was sent without a transaction, which escrowmq.client.send.without-transaction"
               + " refuses: call send in a @Transactional method, on that method's thread");
     }
+    if (phase == Phase.REJOINED) {
+      CurrentTransaction.clearOutdatedRollbackMarks();
+      TransactionSynchronizationManager.registerSynchronization(RollbackWarning.INSTANCE);
+    }
     return phase;
   }
 
@@ -157,7 +171,11 @@ public final class MessageSender implements Implementation.Sender {
     try {
       CommitPath.Participant row = path.join();
       id = row.addForId(message.withId(id));
-      row.complete(true);
+      if (path.phase() == Phase.REJOINED) {
+        TransactionSynchronizationManager.registerSynchronization(new RowOnReturn(row));
+      } else {
+        row.complete(true);
+      }
     } catch (SendFailedException | IllegalStateException e) {
       if (phase != Phase.NONE && !(e.getCause() instanceof OwnTransaction.InDoubtException)) {
         // The callback's transaction cannot roll back any more, so a refusal would lose the
@@ -171,6 +189,27 @@ public final class MessageSender implements Implementation.Sender {
       log.error("{} may be lost, although its transaction has committed", message, e);
     }
     return Optional.of(new SendReceipt(id, Optional.empty()));
+  }
+
+  private record RowOnReturn(CommitPath.Participant row) implements TransactionSynchronization {
+    @Override
+    public void afterCompletion(int status) {
+      row.complete(true);
+    }
+  }
+
+  /** Spring throws nothing if it rolls a rejoined method back for a rollback-only mark. */
+  private enum RollbackWarning implements TransactionSynchronization {
+    INSTANCE;
+
+    @Override
+    public void afterCompletion(int status) {
+      if (status != STATUS_COMMITTED) {
+        log.warn(
+            "A @Transactional method has failed after a send, in a callback of a completed transaction."
+                + " Some of its writes and messages may take effect: use REQUIRES_NEW");
+      }
+    }
   }
 
   /**

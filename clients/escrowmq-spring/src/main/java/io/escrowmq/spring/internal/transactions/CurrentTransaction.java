@@ -4,11 +4,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +20,10 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * The state of the current thread's transaction, as reported by its transaction manager; see {@code
@@ -29,13 +34,15 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   private static final Logger log = LoggerFactory.getLogger(CurrentTransaction.class);
 
-  /** The innermost transaction in its after-completion callbacks, where Spring has forgotten it. */
+  /** The innermost transaction in its last callbacks, where Spring may have forgotten it. */
   private static final ThreadLocal<@Nullable CurrentTransaction> COMPLETING = new ThreadLocal<>();
 
   private final TransactionExecution execution;
   private final @Nullable PlatformTransactionManager jta;
   private final IdentityHashMap<Object, Boolean> boundBefore;
   private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Map<Object, Object> boundByKey =
+      new HashMap<>(TransactionSynchronizationManager.getResourceMap());
   private final Optional<JpaTransaction> jpa;
   private final List<FinalCallback> finalCallbacks = new ArrayList<>();
   private @Nullable CurrentTransaction outer;
@@ -73,7 +80,8 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     this.execution = execution;
     this.jta = jta;
     this.boundBefore = boundBefore;
-    resources.addAll(TransactionSynchronizationManager.getResourceMap().values());
+    resources.addAll(boundByKey.values());
+    boundByKey.values().removeIf(boundBefore::containsKey);
     resources.removeIf(resource -> boundBefore.getOrDefault(resource, false));
     this.jpa = jta == null ? JpaTransaction.among(resources) : Optional.empty();
   }
@@ -85,14 +93,13 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
    */
   public static Phase phase(@Nullable Object bound) {
     boolean reported = TransactionSynchronizationManager.isActualTransactionActive();
-    if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-      return reported || completing(null).isPresent() ? Phase.AFTER_COMPLETION : Phase.NONE;
+    if (!reported || !TransactionSynchronizationManager.isSynchronizationActive()) {
+      return reported || completing(any -> true).isPresent() ? Phase.AFTER_COMPLETION : Phase.NONE;
     }
-    return reported
-        ? find()
-            .map(CurrentTransaction::ownPhase)
-            .orElseGet(() -> completing(bound).isPresent() ? Phase.REJOINED : Phase.OPEN)
-        : Phase.NONE;
+    return find()
+        .map(CurrentTransaction::ownPhase)
+        .or(() -> completing(it -> bound == null || it.hasBound(bound)).map(it -> Phase.REJOINED))
+        .orElse(Phase.OPEN);
   }
 
   private Phase ownPhase() {
@@ -102,10 +109,10 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return jpa.map(JpaTransaction::isActive).orElse(true) ? Phase.OPEN : Phase.AFTER_COMPLETION;
   }
 
-  /** Returns the completing transaction that has bound a resource; for null, the innermost one. */
-  private static Optional<CurrentTransaction> completing(@Nullable Object resource) {
+  /** Returns the innermost matching transaction that runs its last callbacks. */
+  private static Optional<CurrentTransaction> completing(Predicate<CurrentTransaction> filter) {
     for (CurrentTransaction it = COMPLETING.get(); it != null; it = it.outer) {
-      if (!it.execution.isCompleted() && (resource == null || it.hasBound(resource))) {
+      if (!it.execution.isCompleted() && filter.test(it)) {
         return Optional.of(it);
       }
     }
@@ -116,21 +123,39 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return resources.contains(resource) && !boundBefore.containsKey(resource);
   }
 
-  /** Frees a connection for another transaction; false if its transaction may still be open. */
-  static boolean reclaim(ConnectionHolder holder) throws SQLException {
-    Connection connection = holder.getConnection();
-    if (connection.getAutoCommit()) {
-      return true;
-    }
+  /** Returns a connection of this thread, even a suspended one, whose transaction has ended. */
+  static Optional<ConnectionHolder> reclaim(DataSource source) throws SQLException {
+    Object key = TransactionSynchronizationUtils.unwrapResourceIfNecessary(source);
     Optional<CurrentTransaction> ended =
         find()
-            .filter(it -> it.hasBound(holder) && it.ownPhase() != Phase.OPEN)
-            .or(() -> completing(holder));
+            .filter(it -> it.boundByKey.containsKey(key) && it.ownPhase() != Phase.OPEN)
+            .or(() -> completing(it -> it.boundByKey.containsKey(key)));
+    Object resource =
+        ended.isPresent()
+            ? ended.get().boundByKey.get(key)
+            : TransactionSynchronizationManager.getResource(key);
+    if (!(resource instanceof ConnectionHolder holder) || holder.getConnectionHandle() == null) {
+      return Optional.empty();
+    }
+    Connection connection = holder.getConnection();
+    if (connection.getAutoCommit()) {
+      return Optional.of(holder);
+    }
     if (ended.isPresent() && (ended.get().inDoubt || connection.isReadOnly())) {
       connection.rollback();
       ended.get().inDoubt = false;
     }
-    return ended.isPresent();
+    return ended.map(it -> holder);
+  }
+
+  /** Spring would silently roll a {@link Phase#REJOINED} method back for an outdated mark. */
+  public static void clearOutdatedRollbackMarks() {
+    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+      if (resource instanceof ResourceHolderSupport holder
+          && completing(it -> it.hasBound(holder)).isPresent()) {
+        holder.resetRollbackOnly();
+      }
+    }
   }
 
   /** Returns the current transaction; empty if there is none, or if its manager is not watched. */
@@ -256,22 +281,38 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   @Override
   public void afterCommit() {
-    completed = true;
     inDoubt = false;
+    afterCompletion(STATUS_COMMITTED);
   }
 
   @Override
   public void afterCompletion(int status) {
-    completed = true;
-    inDoubt |= status == STATUS_UNKNOWN;
-    outer = completing(null).orElse(null);
-    COMPLETING.set(this);
+    if (!completed) {
+      completed = true;
+      inDoubt = (inDoubt || status == STATUS_UNKNOWN) && !discardWrites();
+      outer = completing(any -> true).orElse(null);
+      COMPLETING.set(this);
+    }
+  }
+
+  /** Rolls back before the application's callbacks write, and returns false if that fails. */
+  private boolean discardWrites() {
+    try {
+      for (Object resource : boundByKey.values()) {
+        if (resource instanceof ConnectionHolder holder
+            && !holder.getConnection().getAutoCommit()) {
+          holder.getConnection().rollback();
+        }
+      }
+      return true;
+    } catch (SQLException | RuntimeException e) { // includes any exception of a JPA provider
+      log.debug("The connection of a failed transaction is broken", e);
+      return false;
+    }
   }
 
   /** Releases a transaction after its last callback. Spring omits this call after some failures. */
   public static void release(TransactionExecution execution) {
-    completing(null)
-        .filter(it -> it.execution.equals(execution))
-        .ifPresent(it -> COMPLETING.set(it.outer));
+    completing(it -> it.execution.equals(execution)).ifPresent(it -> COMPLETING.set(it.outer));
   }
 }

@@ -5,10 +5,14 @@ import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -18,6 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class OwnTransaction<T> {
 
   private static final Logger log = LoggerFactory.getLogger(OwnTransaction.class);
+  private static final int VALID_SECONDS = 1;
 
   /** The write may be committed. After any other exception, the write is not committed. */
   public static final class InDoubtException extends SQLException {
@@ -50,25 +55,25 @@ public final class OwnTransaction<T> {
   }
 
   private T commitOnAnyConnection(DataSource source) throws SQLException {
+    Connection reclaimed = null;
     try {
-      if (TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder
-          && holder.getConnectionHandle() != null
-          && CurrentTransaction.reclaim(holder)) {
-        return commit(holder.getConnection());
+      ConnectionHolder holder = CurrentTransaction.reclaim(source).orElse(null);
+      if (holder != null) {
+        reclaimed = holder.getConnection();
+        return commit(reclaimed, holder);
       }
     } catch (SQLException | IllegalStateException e) {
-      boolean broken = e instanceof SQLException error && !SqlErrors.isMissingTable(error);
-      if (committing || !(broken || mayBeReplica)) {
+      if (committing || (!mayBeReplica && reclaimed != null && reclaimed.isValid(VALID_SECONDS))) {
         throw e;
       }
       log.debug("The thread's connection cannot write; another connection is used", e);
     }
     try (Connection connection = source.getConnection()) {
-      return commit(connection);
+      return commit(connection, null);
     }
   }
 
-  private T commit(Connection connection) throws SQLException {
+  private T commit(Connection connection, @Nullable ConnectionHolder holder) throws SQLException {
     boolean autoCommit = connection.getAutoCommit();
     mayBeReplica = connection.isReadOnly();
     if (mayBeReplica) {
@@ -76,15 +81,64 @@ public final class OwnTransaction<T> {
       connection.setReadOnly(false);
     }
     connection.setAutoCommit(false);
+    // The application's callbacks may have uncommitted writes on this connection.
+    Savepoint before = holder == null || autoCommit ? null : savepoint(connection);
     try {
       T result = write.apply(connection);
+      if (before != null && CurrentTransaction.phase(holder) == CurrentTransaction.Phase.REJOINED) {
+        SilentRollbackDetector.require();
+        TransactionSynchronizationManager.registerSynchronization(new CommitOnReturn(connection));
+        return result;
+      }
       committing = true;
       connection.commit();
       connection.setAutoCommit(autoCommit);
       return result;
     } catch (SQLException | RuntimeException e) {
-      PooledConnections.rollBack(connection, autoCommit, e);
+      if (before == null || committing || SqlErrors.isReadOnly(e)) {
+        PooledConnections.rollBack(connection, autoCommit, e);
+      } else {
+        connection.rollback(before);
+      }
       throw e;
+    }
+  }
+
+  private static Savepoint savepoint(Connection connection) throws SQLException {
+    try {
+      return connection.setSavepoint();
+    } catch (SQLException e) {
+      if (CurrentTransaction.callback(CommitOnReturn.class, any -> true).isPresent()) {
+        throw e; // a rollback would hide the loss of the method's earlier rows
+      }
+      log.debug("An earlier error of a callback has aborted the connection's transaction", e);
+      connection.rollback();
+      return connection.setSavepoint();
+    }
+  }
+
+  /** Lets a row share the outcome of the other statements of a rejoined method. */
+  private record CommitOnReturn(Connection connection) implements TransactionSynchronization {
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+      try {
+        connection.commit();
+      } catch (SQLException e) {
+        throw new TransactionSystemException("the messages of a callback may be lost", e);
+      }
+    }
+
+    /** Commits the rows that the method's own after-commit callbacks have written. */
+    @Override
+    public void afterCompletion(int status) {
+      if (status == STATUS_COMMITTED) {
+        afterCommit();
+      }
     }
   }
 }
