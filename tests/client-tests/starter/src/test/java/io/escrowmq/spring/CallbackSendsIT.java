@@ -179,6 +179,7 @@ class CallbackSendsIT {
       });
 
       assertThat(written()).containsExactly("viewed");
+      assertThat(((HikariDataSource) source.getTargetDataSource()).getMaximumPoolSize()).isOne();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -8,6 +9,13 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -18,7 +26,9 @@ import org.springframework.util.ReflectionUtils;
  * MariaDB and MySQL. The proxy has no callback for its first statement, and acquiring the
  * connection earlier could select another tenant. Thread-safe.
  */
-final class LazyTarget extends DelegatingDataSource {
+final class LazyTarget extends DelegatingDataSource implements MethodInterceptor {
+
+  private static final Logger log = LoggerFactory.getLogger(LazyTarget.class);
 
   /** Final, unlike the inherited field, because other threads use the proxy without a lock. */
   private final DataSource pool;
@@ -32,9 +42,36 @@ final class LazyTarget extends DelegatingDataSource {
     if (proxy.getTargetDataSource() instanceof LazyTarget present) {
       return present;
     }
+    if (proxy.getTargetDataSource() instanceof Advised advised
+        && advised.getAdvisorCount() > 0
+        && advised.getAdvisors()[0].getAdvice() instanceof LazyTarget present) {
+      return present;
+    }
     LazyTarget inserted = new LazyTarget(Objects.requireNonNull(proxy.getTargetDataSource()));
-    proxy.setTargetDataSource(inserted);
+    DataSource target = inserted.withClassOfPool();
+    VarHandle.releaseFence(); // other threads read the target without a lock
+    proxy.setTargetDataSource(target);
     return inserted;
+  }
+
+  /** An application may cast the target of its proxy, for example to add a tenant. */
+  private DataSource withClassOfPool() {
+    try {
+      ProxyFactory factory = new ProxyFactory(pool);
+      factory.setProxyTargetClass(true);
+      factory.addAdvice(this);
+      return (DataSource) factory.getProxy();
+    } catch (RuntimeException e) { // a final class, or a native image
+      log.debug("{} cannot be subclassed", pool.getClass(), e);
+      return this;
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    return call.getMethod().getName().equals("getConnection") && call.getArguments().length == 0
+        ? getConnection()
+        : call.proceed();
   }
 
   @Override
