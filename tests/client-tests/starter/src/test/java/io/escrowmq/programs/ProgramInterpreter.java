@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.FailingSend;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.TransactionMode;
 import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.Savepoint;
@@ -56,6 +57,10 @@ final class ProgramInterpreter {
   private final PlatformTransactionManager manager;
   private final Optional<EntityManager> entities;
   private final List<String> sent = new ArrayList<>();
+
+  /** Without an outbox, a send in {@code afterCommit} stays in memory until the last callback. */
+  private final List<String> bufferedNotices = new ArrayList<>();
+
   private String name = "";
 
   /** The transaction in which a statement runs. */
@@ -83,7 +88,11 @@ final class ProgramInterpreter {
     faults.registerProgramThread();
     name = programName;
     sent.clear();
+    bufferedNotices.clear();
     newTransaction(program, 0);
+    if (!faults.crashed().isDone()) {
+      notices.addAll(bufferedNotices);
+    }
     return List.copyOf(sent);
   }
 
@@ -161,7 +170,9 @@ final class ProgramInterpreter {
             // Like a @Transactional method, the template joins the transaction that has ended.
             new TransactionTemplate(manager).executeWithoutResult(status -> send(booking, NOTICE));
           }
-          if (!faults.crashed().isDone()) {
+          if (choice % 3 == 2 && application.bean(Outbox.class).mode() != TransactionMode.OUTBOX) {
+            bufferedNotices.add(booking.id);
+          } else if (!faults.crashed().isDone()) {
             notices.add(booking.id);
           }
         };
