@@ -208,8 +208,7 @@ public final class JournalCheck implements AutoCloseable {
       }
       if (NO_DEFAULT_CODES.contains(SqlFailure.unwrap(e).getErrorCode())) {
         // The table relies on the implicit defaults of a non-strict SQL mode. "Ignore" applies
-        // them,
-        // but also hides other errors, so only a row that is read back counts.
+        // them, but also hides other errors, so only a row that is read back counts.
         handle.execute(insert.replaceFirst("insert", "insert ignore"), key);
         if (read(handle, key).isPresent()) {
           return false;
