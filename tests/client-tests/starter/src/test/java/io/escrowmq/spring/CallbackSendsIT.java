@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +151,33 @@ class CallbackSendsIT {
 
       assertThat(debits()).containsExactly(5);
       assertThat(bank.delivered()).containsExactly("pay 5", "failed");
+    }
+  }
+
+  /** The statement "rollback" has the effect of a deadlock that the method catches. */
+  @Test
+  @Tag("mariadb")
+  void aCaughtDeadlockFailsATransactionalMethodInACallback() throws Exception {
+    try (DevMariaDb server = DevMariaDb.start()) {
+      DataSource source = new DriverManagerDataSource(server.url("callbacks"));
+      SendingApplication.withTables(new BusinessDatabase(source));
+      try (SendingApplication bank =
+          application(source, new DataSourceTransactionManager(source))) {
+        List<String> returned = new ArrayList<>();
+        for (String statement : List.of("rollback", "select 1")) {
+          bank.commit(() ->
+              afterCompletion(() -> {
+                bank.commit(() -> {
+                  bank.send(statement);
+                  bank.sql.execute(statement);
+                });
+                returned.add(statement);
+              }));
+        }
+
+        assertThat(returned).containsExactly("select 1");
+        assertThat(bank.delivered()).isEqualTo(returned);
+      }
     }
   }
 

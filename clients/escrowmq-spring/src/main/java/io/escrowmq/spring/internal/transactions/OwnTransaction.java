@@ -86,7 +86,7 @@ public final class OwnTransaction<T> {
     try {
       T result = write.apply(connection);
       if (before != null && CurrentTransaction.phase(holder) == CurrentTransaction.Phase.REJOINED) {
-        SilentRollbackDetector.require();
+        SilentRollbackDetector.requireFromHere(connection);
         TransactionSynchronizationManager.registerSynchronization(new CommitOnReturn(connection));
         return result;
       }

@@ -109,6 +109,15 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
     current().schedule();
   }
 
+  /** Schedules the check for a method that has joined a completed transaction, and had no begin. */
+  static void requireFromHere(Connection connection) throws SQLException {
+    SilentRollbackDetector detector = current();
+    if (detector.withSavepoint.isEmpty() && restartsSilently(connection)) {
+      detector.setSavepoint(connection);
+    }
+    detector.schedule();
+  }
+
   /**
    * Called after a statement has shown that the transaction is still intact. Schedules another
    * check just before the commit if before-commit callbacks could still break the transaction.
