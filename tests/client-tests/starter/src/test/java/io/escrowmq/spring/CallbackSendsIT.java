@@ -154,6 +154,21 @@ class CallbackSendsIT {
     }
   }
 
+  /** Spring reports an unknown status to the callbacks of such a method, even after a success. */
+  @ParameterizedTest
+  @CsvSource({"OUTBOX", "HALF"})
+  void theAfterCommitCallbackOfSuchAMethodSends(TransactionMode mode) {
+    pool.setAutoCommit(false);
+    pool.setMaximumPoolSize(2);
+    try (SendingApplication bank =
+        new SendingApplication(running, mode, new BusinessDatabase(pool))) {
+      bank.commit(
+          () -> afterCompletion(() -> bank.commit(() -> afterCommit(() -> bank.send("late")))));
+
+      assertThat(bank.delivered()).containsExactly("late");
+    }
+  }
+
   /** The statement "rollback" has the effect of a deadlock that the method catches. */
   @Test
   @Tag("mariadb")

@@ -12,6 +12,7 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
+import io.escrowmq.spring.internal.transactions.MethodReturnCallback;
 import io.escrowmq.spring.internal.transactions.OwnTransaction;
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -74,7 +74,7 @@ public final class MessageSender implements Implementation.Sender {
 
   private SendReceipt sendOnReturn(MessageDraft message) {
     String id = MessageDraft.newId();
-    afterCommit.sendOnReturn(message.withId(id));
+    MethodReturnCallback.register(() -> plain.send(message.withId(id)));
     return new SendReceipt(id, Optional.empty());
   }
 
@@ -131,7 +131,6 @@ public final class MessageSender implements Implementation.Sender {
     }
     if (phase == Phase.REJOINED) {
       CurrentTransaction.clearOutdatedRollbackMarks();
-      TransactionSynchronizationManager.registerSynchronization(RollbackWarning.INSTANCE);
     }
     return phase;
   }
@@ -172,7 +171,7 @@ public final class MessageSender implements Implementation.Sender {
       CommitPath.Participant row = path.join();
       id = row.addForId(message.withId(id));
       if (path.phase() == Phase.REJOINED) {
-        TransactionSynchronizationManager.registerSynchronization(new RowOnReturn(row));
+        MethodReturnCallback.register(() -> row.complete(true));
       } else {
         row.complete(true);
       }
@@ -189,27 +188,6 @@ public final class MessageSender implements Implementation.Sender {
       log.error("{} may be lost, although its transaction has committed", message, e);
     }
     return Optional.of(new SendReceipt(id, Optional.empty()));
-  }
-
-  private record RowOnReturn(CommitPath.Participant row) implements TransactionSynchronization {
-    @Override
-    public void afterCompletion(int status) {
-      row.complete(true);
-    }
-  }
-
-  /** Spring throws nothing if it rolls a rejoined method back for a rollback-only mark. */
-  private enum RollbackWarning implements TransactionSynchronization {
-    INSTANCE;
-
-    @Override
-    public void afterCompletion(int status) {
-      if (status != STATUS_COMMITTED) {
-        log.warn(
-            "A @Transactional method has failed after a send, in a callback of a completed transaction."
-                + " Some of its writes and messages may take effect: use REQUIRES_NEW");
-      }
-    }
   }
 
   /**

@@ -12,7 +12,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionSystemException;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -87,7 +86,7 @@ public final class OwnTransaction<T> {
       T result = write.apply(connection);
       if (before != null && CurrentTransaction.phase(holder) == CurrentTransaction.Phase.REJOINED) {
         SilentRollbackDetector.requireFromHere(connection);
-        TransactionSynchronizationManager.registerSynchronization(new CommitOnReturn(connection));
+        commitOnReturn(connection);
         return result;
       }
       committing = true;
@@ -108,7 +107,7 @@ public final class OwnTransaction<T> {
     try {
       return connection.setSavepoint();
     } catch (SQLException e) {
-      if (CurrentTransaction.callback(CommitOnReturn.class, any -> true).isPresent()) {
+      if (MethodReturnCallback.isRegistered()) {
         throw e; // a rollback would hide the loss of the method's earlier rows
       }
       log.debug("An earlier error of a callback has aborted the connection's transaction", e);
@@ -118,27 +117,13 @@ public final class OwnTransaction<T> {
   }
 
   /** Lets a row share the outcome of the other statements of a rejoined method. */
-  private record CommitOnReturn(Connection connection) implements TransactionSynchronization {
-    @Override
-    public int getOrder() {
-      return HIGHEST_PRECEDENCE;
-    }
-
-    @Override
-    public void afterCommit() {
+  private static void commitOnReturn(Connection connection) {
+    MethodReturnCallback.register(() -> {
       try {
         connection.commit();
       } catch (SQLException e) {
         throw new TransactionSystemException("the messages of a callback may be lost", e);
       }
-    }
-
-    /** Commits the rows that the method's own after-commit callbacks have written. */
-    @Override
-    public void afterCompletion(int status) {
-      if (status == STATUS_COMMITTED) {
-        afterCommit();
-      }
-    }
+    });
   }
 }
