@@ -83,6 +83,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Import({
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
+  RequiredPrimitivesConfiguration.class,
   SendMonitoringConfiguration.class
 })
 public class EscrowAutoConfiguration {

@@ -39,12 +39,17 @@ record PayloadConverters(
   }
 
   MessageHandlerMethodFactory methodFactory(ObjectProvider<MessageHandlerMethodFactory> declared) {
-    if (requirePrimitives && declared.getIfAvailable() != null) {
-      throw new SetupException(
-          "escrowmq.client.require-primitives cannot apply to your MessageHandlerMethodFactory",
-          "Remove that bean; or remove the setting, and give the factory a PayloadConverter with requiringPrimitives().");
-    }
+    declared.ifAvailable(own -> onReplaced(MessageHandlerMethodFactory.class));
     return declared.getIfAvailable(() -> all().methodFactory());
+  }
+
+  /** Throws if a setting would be ignored by the application's own bean of this type. */
+  void onReplaced(Class<?> type) {
+    if (requirePrimitives) {
+      throw new SetupException(
+          "escrowmq.client.require-primitives cannot apply to your " + type.getSimpleName(),
+          "Remove that bean; or remove the setting, and give the bean a PayloadConverter with requiringPrimitives().");
+    }
   }
 
   /** A separate class, so that the optional CloudEvents library is loaded only if present. */

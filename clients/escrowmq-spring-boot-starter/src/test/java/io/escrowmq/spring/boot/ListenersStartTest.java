@@ -7,6 +7,8 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import javax.sql.DataSource;
@@ -21,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.messaging.handler.annotation.support.DefaultMessageHandlerMethodFactory;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -159,6 +162,22 @@ class ListenersStartTest {
                       .read(empty, PayloadType.of(Credit.class)))
               .hasMessageContaining("[cents] are required");
         });
+  }
+
+  @Test
+  void aTemplateThatWouldNotRequirePrimitivesIsRefused() {
+    application
+        .withPropertyValues("escrowmq.client.require-primitives=true")
+        .withUserConfiguration(OwnTemplate.class)
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("your EscrowTemplate"));
+  }
+
+  static final class OwnTemplate {
+    @Bean
+    EscrowTemplate escrowTemplate(Outbox outbox) {
+      return new EscrowTemplate(outbox, new StringMessageConverter());
+    }
   }
 
   @Test
