@@ -1,10 +1,5 @@
 package io.escrowmq.spring;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.spring.internal.messages.PayloadType;
-import io.escrowmq.spring.internal.messages.MessageArguments;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,9 +9,14 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.PayloadType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
@@ -179,7 +179,6 @@ class CustomPayloadsTest {
     assertThat(FIXTURE.read(FIXTURE.sent(lookalike), ByteBuffer.class)).isEqualTo(lookalike);
   }
 
-
   static class Account {
     @JsonAlias("amount")
     public long cents = -1;
@@ -265,6 +264,9 @@ class CustomPayloadsTest {
   }
 
   private static Object readStrictly(String json, Class<?> type) {
-    return FIXTURE.converter.requiringPrimitives().read(MessageArguments.withHeaders(FIXTURE.json(json)), PayloadType.of(type));
+    return FIXTURE
+        .converter
+        .requiringPrimitives()
+        .read(MessageArguments.withHeaders(FIXTURE.json(json)), PayloadType.of(type));
   }
 }

@@ -1,8 +1,5 @@
 package io.escrowmq.spring;
 
-import org.springframework.core.convert.support.DefaultConversionService;
-import org.springframework.core.convert.ConversionFailedException;
-import java.util.UUID;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,9 +11,12 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.convert.ConversionFailedException;
+import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.support.GenericMessage;
@@ -49,7 +49,8 @@ class HeadersTest {
   @Test
   void aValueWithoutTextFormIsOmitted() {
     for (Object value : List.of(new byte[] {-1}, new byte[] {2}, List.of(1), new Object())) {
-      assertThat(fixture.sent(new GenericMessage<>("x", Map.of("odd", value))).header("odd")).isEmpty();
+      assertThat(fixture.sent(new GenericMessage<>("x", Map.of("odd", value))).header("odd"))
+          .isEmpty();
     }
   }
 
@@ -88,21 +89,37 @@ class HeadersTest {
     assertThat(fixture.sent(next).header("ESCROW_CLASS")).contains(Closed.class.getName());
   }
 
-
-  List<Object> ofDelivery(@Header("timestamp") long timestamp, @Header("id") UUID id, @Header("attempt") int attempt, @Header("topic") String topic) {
+  List<Object> ofDelivery(
+      @Header("timestamp") long timestamp,
+      @Header("id") UUID id,
+      @Header("attempt") int attempt,
+      @Header("topic") String topic) {
     return List.of(timestamp, id, attempt, topic);
   }
 
   @Test
   void aParameterThatCannotHoldTheSendersValueGetsThatOfTheDelivery() throws Exception {
     UUID id = new UUID(1, 2);
-    IncomingMessage fitting = fixture.sent("x", "timestamp", "5", "id", "" + id, "attempt", "3", "topic", "mine");
-    IncomingMessage other = fixture.sent("x", "timestamp", "2026-01-01T10:00:00Z", "id", "order-7", "attempt", "first", "topic", "mine");
+    IncomingMessage fitting =
+        fixture.sent("x", "timestamp", "5", "id", "" + id, "attempt", "3", "topic", "mine");
+    IncomingMessage other =
+        fixture.sent(
+            "x",
+            "timestamp",
+            "2026-01-01T10:00:00Z",
+            "id",
+            "order-7",
+            "attempt",
+            "first",
+            "topic",
+            "mine");
 
     assertThat(fixture.call(this, "ofDelivery", fitting)).isEqualTo(List.of(5L, id, 3, "mine"));
     assertThat(((List<?>) fixture.call(this, "ofDelivery", other)).toArray()).endsWith(1, "mine");
-    assertThat(MessageArguments.withHeaders(other).getHeaders().get("timestamp", Long.class)).isPositive();
-    assertThat(MessageArguments.withHeaders(other).getHeaders().get("id", String.class)).isEqualTo("order-7");
+    assertThat(MessageArguments.withHeaders(other).getHeaders().get("timestamp", Long.class))
+        .isPositive();
+    assertThat(MessageArguments.withHeaders(other).getHeaders().get("id", String.class))
+        .isEqualTo("order-7");
   }
 
   String ofOrder(@Header("id") UUID id, @Header("messageId") String order) {
@@ -122,7 +139,8 @@ class HeadersTest {
 
   @Test
   void aMethodWhoseOwnConversionFailsIsNotCalledAgain() {
-    assertThatThrownBy(() -> fixture.call(this, "converting", fixture.sent("x", "timestamp", "noon")))
+    assertThatThrownBy(
+            () -> fixture.call(this, "converting", fixture.sent("x", "timestamp", "noon")))
         .isInstanceOf(ConversionFailedException.class);
   }
 }

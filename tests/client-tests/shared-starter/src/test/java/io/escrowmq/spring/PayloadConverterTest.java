@@ -1,6 +1,5 @@
 package io.escrowmq.spring;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.protobuf.Int64Value;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +33,6 @@ class PayloadConverterTest {
   record Transfer(@JsonProperty(required = true) String to, long cents) {}
 
   record Noted(String to, String note) {}
-
 
   @JsonIgnoreProperties(ignoreUnknown = true, value = "secret")
   record Tolerant(String to, String note, String secret) {}

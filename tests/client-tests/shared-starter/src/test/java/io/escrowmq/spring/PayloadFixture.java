@@ -23,8 +23,8 @@ public final class PayloadFixture {
 
   /** Has the name of a payload class in another package. */
   public interface Payment {
-record Completed(long cents) {}
-}
+    record Completed(long cents) {}
+  }
 
   final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
   final PayloadConverter converter;

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.listening;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +11,8 @@ import io.escrowmq.spring.SetupException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConversionException;
 
@@ -156,14 +156,14 @@ class TypeDispatcherTest {
                 .hasMessageContaining(cause));
   }
 
-
   @Test
   void classesWithOneSimpleNameAreNotConfused() throws Exception {
     IncomingMessage refund = fixture.sent(new Refund.Completed(1), "TAGS", "Completed");
 
     assertThat(call(new Payments(), refund)).isEqualTo("other");
     assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
-    assertThat(call(new WithRefunds(), fixture.sent(new Payment.Completed(1)))).isEqualTo("payment");
+    assertThat(call(new WithRefunds(), fixture.sent(new Payment.Completed(1))))
+        .isEqualTo("payment");
     assertThat(refund.header("ESCROW_TYPE")).as("for released receivers").contains("Completed");
   }
 
@@ -183,7 +183,8 @@ class TypeDispatcherTest {
     "Fee, shop.Sender$Fee, fee",
     "Deposit, shop.Any$Deposit, deposit"
   })
-  void releasedSendersAndCopiesOfAClassReachTheirMethod(String type, String sentClass, String method) throws Exception {
+  void releasedSendersAndCopiesOfAClassReachTheirMethod(
+      String type, String sentClass, String method) throws Exception {
     assertThat(call(new Payments(), from(type, sentClass))).isEqualTo(method);
   }
 
@@ -192,23 +193,28 @@ class TypeDispatcherTest {
     IncomingMessage refund = from("Completed", "shop.Refund$Completed");
     IncomingMessage ofOtherPackage = fixture.sent(new PayloadFixture.Payment.Completed(1));
 
-    assertThatThrownBy(() -> call(new Payments(), ofOtherPackage)).hasMessageContaining("cannot tell");
-    assertThatThrownBy(() -> call(new Payments(), refund)).hasMessageContaining("@EscrowHandler.TypeName");
-    assertThatThrownBy(() -> call(new WithRefunds(), from("Completed", null))).hasMessageContaining("@EscrowHandler.TypeName");
+    assertThatThrownBy(() -> call(new Payments(), ofOtherPackage))
+        .hasMessageContaining("cannot tell");
+    assertThatThrownBy(() -> call(new Payments(), refund))
+        .hasMessageContaining("@EscrowHandler.TypeName");
+    assertThatThrownBy(() -> call(new WithRefunds(), from("Completed", null)))
+        .hasMessageContaining("@EscrowHandler.TypeName");
     assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
   }
 
   @Test
   void aTagDispatchesAnObjectLikeAText() throws Exception {
     for (Object payload : List.of("{}", new Opened("a"))) {
-      assertThat(call(new Payments(), fixture.sent(payload, "TAGS", "Deposit"))).isEqualTo("deposit");
+      assertThat(call(new Payments(), fixture.sent(payload, "TAGS", "Deposit")))
+          .isEqualTo("deposit");
     }
   }
 
   @Test
   void aTagDoesNotTurnAnObjectIntoAnotherClass() throws Exception {
     assertThat(call(new Payments(), fixture.json("{'cents':1}", "TAGS", "Fee"))).isEqualTo("fee");
-    assertThat(call(new Payments(), fixture.sent(new Refund.Fee(1), "TAGS", "Fee"))).isEqualTo("other");
+    assertThat(call(new Payments(), fixture.sent(new Refund.Fee(1), "TAGS", "Fee")))
+        .isEqualTo("other");
   }
 
   @Test
