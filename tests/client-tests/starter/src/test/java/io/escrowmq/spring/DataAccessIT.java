@@ -121,10 +121,7 @@ final class DataAccessIT {
     assertThat(jdbc.queryForList("select id from item", String.class)).containsExactly(name);
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() ->
-            server
-                .get("/api/v1/transactions?state=held&group=warehouse")
-                .contains("\"transactions\":[]"));
+        .until(() -> server.get("/api/v1/transactions?state=held").contains("\"transactions\":[]"));
     assertThat(found(name)).contains("\"keys\":[\"" + name + "\"]");
     assertThat(found(name + "-given-up")).contains("\"messages\":[]");
     assertThat(found(name + "-refused")).contains("\"messages\":[]");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -260,7 +261,13 @@ class TenantsIT {
           bank.sql.queryForObject(
               "delete from escrow_tx where state = 'C' returning tx_id", String.class);
       TENANT.remove();
-      return new JournalDirectory(database.access()).outcome(key);
+      Outcome outcome = new JournalDirectory(database.access()).outcome(key);
+      // Other tests on the shared server wait until no transaction is held.
+      try (EscrowClient operator = EscrowClient.at(running.address()).start()) {
+        var _ = operator.transactions(bank.name, any -> Outcome.ROLLBACK);
+        SendingApplication.until(() -> !bank.hasTransaction("held"));
+      }
+      return outcome;
     }
   }
 

@@ -239,10 +239,7 @@ class TransactionsIT {
     assertArrives("left over");
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() ->
-            server
-                .get("/api/v1/transactions?state=held&group=shop")
-                .contains("\"transactions\":[]"));
+        .until(() -> server.get("/api/v1/transactions?state=held").contains("\"transactions\":[]"));
     assertNotReceived("never happened");
   }
 
