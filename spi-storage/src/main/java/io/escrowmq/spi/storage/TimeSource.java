@@ -1,5 +1,7 @@
 package io.escrowmq.spi.storage;
 
+import java.time.Duration;
+
 /** A source of time. Thread-safe. */
 public interface TimeSource {
 
@@ -15,6 +17,22 @@ public interface TimeSource {
   /** The monotonic clock in milliseconds. */
   default long steadyMs() {
     return nanos() / 1_000_000;
+  }
+
+  /**
+   * Blocks the calling thread between two attempts or polls. The default waits in real time; the
+   * clock of a single-threaded test may advance instead.
+   *
+   * @return false if the thread is interrupted, which ends the wait; the interrupt status stays set
+   */
+  default boolean sleep(Duration duration) {
+    try {
+      Thread.sleep(duration);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** Returns the system clocks. */

@@ -23,7 +23,18 @@ public interface ClientClock {
     Thread.sleep(ms);
   }
 
-  /** Returns a generator for load balancing. Use it on the calling thread, and do not keep it. */
+  /** Sleeps, and returns false if the thread is interrupted. The interrupt status stays set. */
+  default boolean trySleep(long ms) {
+    try {
+      sleep(Math.max(0, ms));
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Returns a generator for balancing and jitter. Use it on the calling thread; do not keep it. */
   RandomGenerator random();
 
   /** The implementation behind {@link #SYSTEM}. */
