@@ -31,7 +31,12 @@ public enum ErrorCode {
   /** The broker is starting or shutting down. */
   NOT_SERVING(Kind.RETRIABLE),
   ADDRESS_IN_USE(Kind.FATAL),
-  INTERNAL(Kind.FATAL);
+  INTERNAL(Kind.FATAL),
+  /**
+   * The send names an outdated layout version, and must be routed again. Neither this attempt nor
+   * an earlier one that the broker can recognize is stored, or will be.
+   */
+  STALE_LAYOUT(Kind.RETRIABLE);
 
   private final Kind kind;
 

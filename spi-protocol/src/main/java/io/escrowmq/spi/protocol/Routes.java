@@ -1,7 +1,9 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.util.List;
+import java.util.Optional;
 
 /** The topic routes that a name server provides. Thread-safe; may block. */
 public interface Routes {
@@ -13,6 +15,14 @@ public interface Routes {
    * @throws BrokerException if the route cannot be determined
    */
   List<Route> of(String topic);
+
+  /**
+   * Returns the layout by which keys choose their queues. If empty, the routes define the layout,
+   * and its version is {@link TopicLayout#FIRST_VERSION}.
+   */
+  default Optional<TopicLayout> layout(String topic) {
+    return Optional.empty();
+  }
 
   /** Returns all brokers in name order, each with its current or last address. */
   List<BrokerIdentity> brokers();

@@ -23,6 +23,8 @@ import java.util.OptionalInt;
  * @param reconsumeTimes for a message sent to a retry topic, the number of retries so far, as given
  *     by the client
  * @param maxReconsumeTimes the client's own limit of retries, for a message sent to a retry topic
+ * @param layoutVersion the version of the topic's layout by which a key has chosen the shard and
+ *     the queue, or 0. An outdated version is refused with {@link ErrorCode#STALE_LAYOUT}
  */
 public record SendRequest(
     String producerGroup,
@@ -38,7 +40,42 @@ public record SendRequest(
     String propertiesText,
     ByteBuffer body,
     int reconsumeTimes,
-    OptionalInt maxReconsumeTimes) {
+    OptionalInt maxReconsumeTimes,
+    int layoutVersion) {
+
+  /** Creates a request that names no layout version. */
+  public SendRequest(
+      String producerGroup,
+      String clientId,
+      String topic,
+      String defaultTopic,
+      int defaultTopicQueues,
+      int queue,
+      int flag,
+      int systemFlag,
+      long bornTimeMs,
+      InetSocketAddress bornHost,
+      String propertiesText,
+      ByteBuffer body,
+      int reconsumeTimes,
+      OptionalInt maxReconsumeTimes) {
+    this(
+        producerGroup,
+        clientId,
+        topic,
+        defaultTopic,
+        defaultTopicQueues,
+        queue,
+        flag,
+        systemFlag,
+        bornTimeMs,
+        bornHost,
+        propertiesText,
+        body,
+        reconsumeTimes,
+        maxReconsumeTimes,
+        0);
+  }
 
   /** Returns a builder initialized from this request. */
   public SendRequestBuilder toBuilder() {
@@ -46,6 +83,7 @@ public record SendRequest(
         .sender(producerGroup, clientId, bornHost, bornTimeMs)
         .newTopic(defaultTopic, defaultTopicQueues)
         .queue(queue)
+        .layoutVersion(layoutVersion)
         .flags(flag, systemFlag)
         .contents(propertiesText, body)
         .reconsumed(reconsumeTimes, maxReconsumeTimes);

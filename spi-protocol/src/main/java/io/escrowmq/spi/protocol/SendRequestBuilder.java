@@ -21,6 +21,7 @@ public final class SendRequestBuilder {
   private String defaultTopic = "";
   private int defaultTopicQueues;
   private int queue = ANY_QUEUE;
+  private int layoutVersion;
   private int flag;
   private int systemFlag;
   private String propertiesText = "";
@@ -63,6 +64,12 @@ public final class SendRequestBuilder {
   /** Sets the queue. A negative number lets the broker choose. */
   public SendRequestBuilder queue(int number) {
     this.queue = number;
+    return this;
+  }
+
+  /** Sets the {@linkplain SendRequest#layoutVersion layout version}. */
+  public SendRequestBuilder layoutVersion(int version) {
+    this.layoutVersion = version;
     return this;
   }
 
@@ -113,6 +120,7 @@ public final class SendRequestBuilder {
         propertiesText,
         body,
         reconsumeTimes,
-        maxReconsumeTimes);
+        maxReconsumeTimes,
+        layoutVersion);
   }
 }

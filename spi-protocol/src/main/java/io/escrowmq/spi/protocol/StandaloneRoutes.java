@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,5 +76,10 @@ final class StandaloneRoutes implements Routes {
 
   private String key() {
     return CLOSED_TO_SENDERS + broker.identity().name();
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    return broker.topics().layout(topic);
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,14 @@ public interface TopicServices {
    * topic does not exist. Served from memory and safe on an event loop.
    */
   Optional<TopicConfig> route(String topic);
+
+  /**
+   * Returns the layout that this broker has applied; empty if the topic was never resized. Served
+   * from memory and safe on an event loop.
+   */
+  default Optional<TopicLayout> layout(String topic) {
+    return Optional.empty();
+  }
 
   /** Returns the topic if it has a configuration. Names that exist only as routes have none. */
   default Optional<TopicConfig> configured(String topic) {

@@ -4,7 +4,9 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The routes of a broker with several broker names. A topic's route lists every name, even one that
@@ -38,5 +40,10 @@ final class NamedRoutes implements Routes {
   @Override
   public int sending(String brokerName, boolean allowed) {
     return byName.stream().mapToInt(routes -> routes.sending(brokerName, allowed)).sum();
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    return broker.topics().layout(topic);
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.List;
 import java.util.Optional;
@@ -71,5 +72,10 @@ record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping,
   @Override
   public TopicChanges changes() {
     return broker.topics().changes();
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    return broker.topics().layout(topic);
   }
 }

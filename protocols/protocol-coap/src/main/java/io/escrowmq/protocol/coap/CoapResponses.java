@@ -53,7 +53,8 @@ final class CoapResponses {
       case TOPIC_NOT_FOUND, GROUP_NOT_FOUND, MESSAGE_NOT_FOUND -> CoAP.ResponseCode.NOT_FOUND;
       case ILLEGAL_OPERATION -> CoAP.ResponseCode.CONFLICT;
       case THROTTLED, OVERLOADED -> CoAP.ResponseCode.TOO_MANY_REQUESTS;
-      case STORE_FULL, STORE_UNAVAILABLE, NOT_SERVING -> CoAP.ResponseCode.SERVICE_UNAVAILABLE;
+      case STORE_FULL, STORE_UNAVAILABLE, NOT_SERVING, STALE_LAYOUT ->
+          CoAP.ResponseCode.SERVICE_UNAVAILABLE;
       case INTERNAL -> CoAP.ResponseCode.INTERNAL_SERVER_ERROR;
       default -> CoAP.ResponseCode.BAD_REQUEST;
     };

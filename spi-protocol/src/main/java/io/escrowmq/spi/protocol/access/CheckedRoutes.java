@@ -3,9 +3,11 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks one caller's permissions on routes. Any authenticated user may look up a route, so that a
@@ -50,5 +52,11 @@ record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) impleme
   @Override
   public int shardCount() {
     return routes.shardCount();
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    Principal _ = permissionChecker.user();
+    return routes.layout(topic);
   }
 }

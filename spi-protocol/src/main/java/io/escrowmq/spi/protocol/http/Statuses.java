@@ -26,7 +26,7 @@ public final class Statuses {
           409;
       case OVERLOADED, THROTTLED -> 429;
       case STORE_FULL -> 507;
-      case STORE_UNAVAILABLE, NOT_SERVING -> 503;
+      case STORE_UNAVAILABLE, NOT_SERVING, STALE_LAYOUT -> 503;
       case ADDRESS_IN_USE, INTERNAL -> 500;
     };
   }

@@ -37,6 +37,7 @@ public final class ResponseCodes {
   public static final int TRANSACTION_DECIDED = 30_102;
   public static final int TRANSACTION_CONFLICT = 30_103;
   public static final int TRANSACTION_INCOMPLETE = 30_104;
+  public static final int STALE_LAYOUT = 30_105;
 
   private ResponseCodes() {}
 }
