@@ -27,7 +27,6 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
-import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreIntake;
@@ -37,10 +36,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,30 +92,35 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   /** Starts a broker with the given scheduler, which is closed together with the broker. */
   public static MessageBroker start(
       BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler scheduler) {
-    return start(settings, storage, time, scheduler, SpanRecorder.NONE, LinkFeature.Factory.NONE);
+    return start(
+        settings,
+        storage,
+        workers -> new BrokerRuntime(time, scheduler, workers),
+        LinkFeature.Factory.NONE);
   }
 
   /**
-   * Starts a broker that records spans and serves links. The caller closes the recorder after the
-   * broker.
+   * Starts a broker that serves links. The broker closes the runtime's scheduler, but not its span
+   * recorder.
+   *
+   * @param runtimeFactory creates the runtime around the broker's workers
    */
   public static MessageBroker start(
       BrokerSettings settings,
       Storage storage,
-      TimeSource time,
-      DelayScheduler scheduler,
-      SpanRecorder spans,
+      Function<Executor, BrokerRuntime> runtimeFactory,
       LinkFeature.Factory links) {
     ExecutorService workers =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("broker-", 0).factory());
+    BrokerRuntime runtime = runtimeFactory.apply(workers);
+    DelayScheduler scheduler = runtime.scheduler();
     AutoCloseable threads =
         () -> {
           scheduler.close();
           shutDownWorkers(workers);
         };
     try {
-      return start(
-          settings, storage, new BrokerRuntime(time, scheduler, workers, spans), threads, links);
+      return start(settings, storage, runtime, threads, links);
     } catch (RuntimeException e) {
       scheduler.close();
       workers.shutdownNow();

@@ -4,6 +4,7 @@ import io.escrowmq.archive.ArchiveTopicPolicy;
 import io.escrowmq.archive.ArchivedStorage;
 import io.escrowmq.archive.LocalBlocks;
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.links.LinkComponents;
 import io.escrowmq.links.connector.LinkRunner;
@@ -30,9 +31,13 @@ public interface BackgroundWork {
     return MessageBroker.start(
         settings,
         storage,
-        environment.storage().time(),
-        environment.timers().get(),
-        environment.spans(),
+        workers ->
+            new BrokerRuntime(
+                environment.storage().time(),
+                environment.timers().get(),
+                workers,
+                environment.spans(),
+                environment.peers()),
         LinkComponents::newEngine);
   }
 

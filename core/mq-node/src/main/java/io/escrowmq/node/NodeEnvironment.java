@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.runtime.DelayScheduler;
+import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
@@ -15,23 +16,29 @@ import java.util.function.UnaryOperator;
  * @param timers creates the broker's scheduler, which must use the same clock
  * @param servicesDecorator wraps the broker services that protocols receive
  * @param spans receives the spans of traced messages; the node does not close the recorder
+ * @param peers the other shards, if the node serves a shard of a cluster
  */
 public record NodeEnvironment(
     StorageContext storage,
     Supplier<DelayScheduler> timers,
     UnaryOperator<BrokerServices> servicesDecorator,
-    SpanRecorder spans) {
+    SpanRecorder spans,
+    PeerShards peers) {
 
   /** Creates an environment that records no spans. */
   public NodeEnvironment(
       StorageContext storage,
       Supplier<DelayScheduler> timers,
       UnaryOperator<BrokerServices> servicesDecorator) {
-    this(storage, timers, servicesDecorator, SpanRecorder.NONE);
+    this(storage, timers, servicesDecorator, SpanRecorder.NONE, PeerShards.none());
   }
 
   public NodeEnvironment withSpans(SpanRecorder recorder) {
-    return new NodeEnvironment(storage, timers, servicesDecorator, recorder);
+    return new NodeEnvironment(storage, timers, servicesDecorator, recorder, peers);
+  }
+
+  public NodeEnvironment withPeers(PeerShards shards) {
+    return new NodeEnvironment(storage, timers, servicesDecorator, spans, shards);
   }
 
   /** Returns the environment with the system clock and the real disk. */

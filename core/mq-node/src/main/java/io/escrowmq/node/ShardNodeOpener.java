@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.broker.runtime.ShardSignals;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -20,6 +21,7 @@ final class ShardNodeOpener {
   private final ClusterRoutes routes;
   private final List<ProtocolProvider> protocols;
   private final SharedSettingsCheck sharedSettingsCheck;
+  private final ShardSignals signals = new ShardSignals();
 
   /** The ports of each shard's previous node on this server. */
   private final Map<Integer, BoundPorts> previousPorts = new ConcurrentHashMap<>();
@@ -60,7 +62,10 @@ final class ShardNodeOpener {
   }
 
   private EscrowNode open(OwnedShard shard, NodeSettings node) {
-    NodeBootstrap bootstrap = new NodeBootstrap(node, environment);
+    NodeBootstrap bootstrap =
+        new NodeBootstrap(
+            node,
+            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)));
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = node.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =

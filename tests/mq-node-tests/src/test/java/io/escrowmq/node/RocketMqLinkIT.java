@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.links.LinkComponents;
@@ -18,7 +19,6 @@ import io.escrowmq.links.connector.RemoteServers;
 import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -103,9 +103,7 @@ final class RocketMqLinkIT {
     return MessageBroker.start(
         BrokerSettings.DEFAULT,
         store,
-        TimeSource.system(),
-        new ThreadScheduler(),
-        SpanRecorder.NONE,
+        workers -> new BrokerRuntime(TimeSource.system(), new ThreadScheduler(), workers),
         LinkComponents::newEngine);
   }
 }

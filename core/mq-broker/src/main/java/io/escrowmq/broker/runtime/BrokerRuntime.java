@@ -12,9 +12,20 @@ import java.util.concurrent.Executor;
  * @param scheduler runs delayed tasks, which must not block
  * @param workers runs tasks that may block, each on its own virtual thread
  * @param spans receives the spans of traced messages
+ * @param peers the other shards of the cluster
  */
 public record BrokerRuntime(
-    TimeSource time, DelayScheduler scheduler, Executor workers, SpanRecorder spans) {
+    TimeSource time,
+    DelayScheduler scheduler,
+    Executor workers,
+    SpanRecorder spans,
+    PeerShards peers) {
+
+  /** Creates the runtime of a single server. */
+  public BrokerRuntime(
+      TimeSource time, DelayScheduler scheduler, Executor workers, SpanRecorder spans) {
+    this(time, scheduler, workers, spans, PeerShards.none());
+  }
 
   /** Creates a runtime that records no spans. */
   public BrokerRuntime(TimeSource time, DelayScheduler scheduler, Executor workers) {

@@ -1,0 +1,41 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.Tables;
+
+/**
+ * A broker's view of the other shards of its cluster. Shards communicate only through the store:
+ * each shard writes its own tables, and reads those of the others. Thread-safe.
+ */
+public interface PeerShards {
+
+  /** Returns the view of a single server, which is shard 0 of a cluster of one. */
+  static PeerShards none() {
+    return new SingleShard();
+  }
+
+  /** Returns the number of this broker's shard. */
+  int self();
+
+  /** Returns the last known number of shards, which can grow. Does not block. */
+  int count();
+
+  /**
+   * Returns the tables of another shard. Reads block, can fail, and can be stale on a replica.
+   *
+   * @param shard any shard but {@link #self}, whose tables are in the broker's own storage
+   */
+  Tables tables(int shard);
+
+  /** Whether a server was last known to serve the shard. Does not block. */
+  boolean isServed(int shard);
+
+  /**
+   * Runs the listeners of the subject on this server's other shards, after a write that concerns
+   * them. Shards on other servers must poll.
+   */
+  void signal(String subject);
+
+  /** Registers a listener for {@link #signal}. The listener must not block. */
+  Registration onSignal(String subject, Runnable listener);
+}

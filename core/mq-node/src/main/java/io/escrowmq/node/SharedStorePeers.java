@@ -1,0 +1,53 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.runtime.ShardSignals;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Tables;
+
+/** One shard's view of the other shards of a shared store. */
+final class SharedStorePeers implements PeerShards {
+
+  private final int self;
+  private final SharedStore store;
+  private final ClusterRoutes routes;
+  private final ShardSignals signals;
+
+  SharedStorePeers(int self, SharedStore store, ClusterRoutes routes, ShardSignals signals) {
+    this.self = self;
+    this.store = store;
+    this.routes = routes;
+    this.signals = signals;
+  }
+
+  @Override
+  public int self() {
+    return self;
+  }
+
+  @Override
+  public int count() {
+    return Math.max(self + 1, Math.max(routes.shardCount(), routes.shards().size()));
+  }
+
+  @Override
+  public Tables tables(int shard) {
+    return store.tables(shard);
+  }
+
+  @Override
+  public boolean isServed(int shard) {
+    return routes.shards().stream().anyMatch(state -> state.shard() == shard && state.isServed());
+  }
+
+  @Override
+  public void signal(String subject) {
+    signals.signal(self, subject);
+  }
+
+  @Override
+  public Registration onSignal(String subject, Runnable listener) {
+    return signals.register(self, subject, listener);
+  }
+}
