@@ -2,14 +2,14 @@ package io.escrowmq.benchmarks.history;
 
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.broker.InitialStateRows;
+import io.escrowmq.broker.history.SeriesName;
+import io.escrowmq.broker.history.SeriesValues;
 import io.escrowmq.broker.history.StoredHistory;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;

@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.admin.BrokerOperations;
+import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.intake.IntakeManager;
@@ -8,7 +10,6 @@ import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
-import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.broker.operating.BrokerTransactionAdmin;
 import io.escrowmq.broker.operating.CheckRulesAdmin;
 import io.escrowmq.broker.operating.StoredValues;
@@ -206,13 +207,14 @@ final class BrokerComponents {
             sending.redelivery,
             reading.pullService,
             streams.engine::requireNotStreamGroup);
+    BrokerMessageAdmin messages = messageAdmin(directory);
     return new BrokerOperations(
         directory,
         new StoredValues(core.storage(), core.audit()),
         this::statistics,
         rates::all,
         transactionAdmin(),
-        messageAdmin(directory),
+        messages,
         sagas.admin(core.settings().transactions().fourEyes()),
         streams.admin,
         core.authority().jobTable(),
@@ -220,7 +222,7 @@ final class BrokerComponents {
         core.quotas(),
         core.audit(),
         core.counters().flow,
-        core.history(),
+        new UncheckedBrokerAdmin(directory.admin(), core.history(), messages.deadLetters()),
         core.unread(),
         this::isReady,
         core.runtime().time().nowMs());

@@ -2,13 +2,14 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
@@ -70,7 +71,7 @@ final class AdminCostTest {
             LinkFeature.Factory.NONE);
     fixture.broker.advertise(BrokerFixture.ADDRESS);
     fixture.topic("orders", 1);
-    groups().admin().ensureExists("g");
+    BrokerAdmin.of(fixture.broker).groups().ensureExists("g");
   }
 
   @AfterEach
@@ -148,7 +149,7 @@ final class AdminCostTest {
           changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN);
           assertThat(changes.previewDeletion("orders").loss().unread()).isOne();
           assertThat(groups().consuming("orders")).containsExactly("g");
-          assertThat(groups().admin().statusesIn("orders")).hasSize(1);
+          assertThat(BrokerAdmin.of(fixture.broker).groups().statusesIn("orders")).hasSize(1);
         };
     long first = costOf(queries);
     long alone = costOf(queries);
@@ -165,7 +166,9 @@ final class AdminCostTest {
 
   @Test
   void aPageOfGroupsCountsTheHoldsOnce() {
-    costOf(() -> assertThat(groups().admin().statusesOf(List.of("g", "h", "i"))).hasSize(3));
+    costOf(() ->
+        assertThat(BrokerAdmin.of(fixture.broker).groups().statusesOf(List.of("g", "h", "i")))
+            .hasSize(3));
 
     assertThat(calls).containsEntry("counts", 1);
   }
@@ -188,7 +191,9 @@ final class AdminCostTest {
     fixture.broker.offsets().commit("g", new QueueId("%RETRY%g", 0), 0);
     assertThat(desk.open(LETTERS, 0, 100).count()).isEqualTo(100);
     desk.resend(order(0, 30));
-    desk.change(new DeadLetterChange(order(20, 60), new DeadLetterChange.Purge(), false));
+    BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(new DeadLetterChange(order(20, 60), new DeadLetterChange.Purge(), false));
 
     costOf(() -> {
       assertThat(desk.open(LETTERS, 0, 100)).isEqualTo(new DeadLetterDesk.Open(40, 60));

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.PopFixture.Got;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.letters.DeadLetterChange.Effect;
+import io.escrowmq.broker.letters.DeadLetterChange.Move;
+import io.escrowmq.broker.letters.DeadLetterChange.Operation;
+import io.escrowmq.broker.letters.DeadLetterChange.Purge;
+import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Effect;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Move;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Operation;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Purge;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
@@ -173,7 +174,10 @@ final class DeadLetterChangeTest {
   void aPreviewChangesNothing() {
     fail("a");
     for (Operation operation : List.of(RESEND, new Move("parked"), new Purge())) {
-      assertThat(desk().change(new DeadLetterChange(order(0, 7), operation, true)))
+      assertThat(
+              BrokerAdmin.of(fixture.broker)
+                  .deadLetters()
+                  .change(new DeadLetterChange(order(0, 7), operation, true)))
           .isEqualTo(new Effect(1, 0, 0, 1));
     }
     assertThat(desk().open(LETTERS, 0, 1).count()).isEqualTo(1);
@@ -358,7 +362,9 @@ final class DeadLetterChangeTest {
   }
 
   private Effect change(Operation operation, long... offsets) {
-    return desk().change(new DeadLetterChange(order(offsets), operation, false));
+    return BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(new DeadLetterChange(order(offsets), operation, false));
   }
 
   private static Order order(long... offsets) {

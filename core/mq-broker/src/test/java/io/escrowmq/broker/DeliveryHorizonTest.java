@@ -2,8 +2,9 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.SendBackRequest;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -136,10 +137,7 @@ final class DeliveryHorizonTest {
     fail("other", ORDERS, 4, DEAD);
     assertThat(age()).hasDays(4);
     long today = Duration.ofMillis(fixture.time.nowMs()).toDays();
-    fixture
-        .broker
-        .operations()
-        .messageAdmin()
+    BrokerAdmin.of(fixture.broker)
         .deadLetters()
         .change(
             new DeadLetterChange(

@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.PopFixture.Got;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.operating.GroupStatus;
+import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
-import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -285,6 +286,6 @@ final class GroupAdminTest {
   }
 
   private GroupAdmin admin() {
-    return fixture.broker.operations().groups().admin();
+    return BrokerAdmin.of(fixture.broker).groups();
   }
 }

@@ -3,12 +3,13 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
@@ -71,7 +72,8 @@ final class LetterDeskTest {
 
     desk().resend(order(false, 0));
     assertThatThrownBy(() ->
-            desk()
+            BrokerAdmin.of(fixture.broker)
+                .deadLetters()
                 .change(
                     new DeadLetterChange(
                         order(true, 0), new DeadLetterChange.Move(SagaDesk.TOPIC), false)))

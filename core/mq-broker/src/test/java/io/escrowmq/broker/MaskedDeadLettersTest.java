@@ -3,11 +3,12 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.MaskedFields;
 import io.escrowmq.broker.settings.SecuritySettings;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
@@ -52,6 +53,7 @@ final class MaskedDeadLettersTest {
                   MaskedFields.parse("cards*:iban"))));
 
   private MessageDesk operator;
+  private BrokerAdmin admin;
 
   @BeforeEach
   void createTopicsAndOperator() {
@@ -76,6 +78,7 @@ final class MaskedDeadLettersTest {
     Caller ann =
         Caller.of(
             authority.principal("ann").orElseThrow(), InetAddress.getLoopbackAddress(), _ -> {});
+    admin = BrokerAdmin.of(fixture.broker.as(ann));
     operator = fixture.broker.as(ann).operations().messageAdmin();
   }
 
@@ -105,7 +108,7 @@ final class MaskedDeadLettersTest {
 
   private void moveTo(String topic) {
     Order order = new Order("g", List.of(new Letter(0, 0)), false, "ann", "");
-    operator
+    admin
         .deadLetters()
         .change(new DeadLetterChange(order, new DeadLetterChange.Move(topic), false));
   }

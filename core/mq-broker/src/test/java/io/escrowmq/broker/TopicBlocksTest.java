@@ -3,7 +3,9 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.CompactionReport;
@@ -11,7 +13,6 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
@@ -101,7 +102,7 @@ final class TopicBlocksTest {
     PopFixture popper = new PopFixture(fixture, "g", "t");
     assertThat(popper.pop(9, 60_000)).hasSize(2);
     pass(LAG);
-    assertThat(fixture.broker.operations().groups().admin().status("g").lag()).isOne();
+    assertThat(BrokerAdmin.of(fixture.broker).groups().status("g").lag()).isOne();
     assertThat(PopFixture.bodies(popper.pop(1, 60_000))).containsExactly("new");
   }
 
@@ -114,7 +115,7 @@ final class TopicBlocksTest {
     assertThat(offsets()).containsExactly(1L, 4L, 5L, 6L);
     for (long offset = 0; offset <= 7; offset++) {
       fixture.broker.offsets().commit("g", QUEUE, offset);
-      assertThat(fixture.broker.operations().groups().admin().status("g").lag())
+      assertThat(BrokerAdmin.of(fixture.broker).groups().status("g").lag())
           .isEqualTo(new TreeSet<>(offsets()).tailSet(offset).size());
     }
   }
@@ -141,7 +142,7 @@ final class TopicBlocksTest {
     fixture.send(Requests.to("t").queue(1).body("old"));
     pass(Duration.ofDays(4));
     fixture.restart();
-    assertThat(fixture.broker.operations().groups().admin().statusesIn("t"))
+    assertThat(BrokerAdmin.of(fixture.broker).groups().statusesIn("t"))
         .extracting(GroupStatus::lag)
         .containsExactly(1L, 1L);
     assertThat(PopFixture.bodies(popper.pop(9, 60_000))).containsExactly("old");

@@ -1,10 +1,10 @@
 package io.escrowmq.server.history;
 
+import io.escrowmq.broker.history.SeriesName;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.server.overview.ArchiveFallback;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.history.SeriesName;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;

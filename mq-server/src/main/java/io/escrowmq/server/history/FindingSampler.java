@@ -1,10 +1,10 @@
 package io.escrowmq.server.history;
 
+import io.escrowmq.broker.history.MetricHistory;
+import io.escrowmq.broker.history.ObservedFinding;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.history.MetricHistory;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;

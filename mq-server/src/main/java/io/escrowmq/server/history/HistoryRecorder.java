@@ -1,12 +1,13 @@
 package io.escrowmq.server.history;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.overview.OverviewService;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.HistorySettings;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.history.MetricHistory;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +99,7 @@ final class HistoryRecorder implements SmartLifecycle {
 
   private FindingSampler findingSampler(BrokerServices broker) {
     return new FindingSampler(
-        broker.operations().history(),
+        BrokerAdmin.of(broker).history(),
         () -> overviews.inspect(broker, Optional.empty()).findings(),
         () -> lifecycle.require().health(),
         time);
@@ -130,12 +131,14 @@ final class HistoryRecorder implements SmartLifecycle {
 
     private void sampleBrokers() {
       List<BrokerServices> brokers = lifecycle.node().map(NodeLifecycle::brokers).orElse(List.of());
-      samplers.keySet().retainAll(brokers.stream().map(it -> it.operations().history()).toList());
+      samplers
+          .keySet()
+          .retainAll(brokers.stream().map(it -> BrokerAdmin.of(it).history()).toList());
       for (BrokerServices broker : brokers) {
         attempt(
             kind + " of broker " + broker.identity().name(),
             samplers.computeIfAbsent(
-                broker.operations().history(), _ -> samplerFactory.apply(broker)));
+                BrokerAdmin.of(broker).history(), _ -> samplerFactory.apply(broker)));
       }
     }
 

@@ -1,12 +1,13 @@
 package io.escrowmq.server.history;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.history.SeriesName;
+import io.escrowmq.broker.history.SeriesValues;
+import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.LatencyPercentile;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Flow;
-import io.escrowmq.spi.protocol.groups.QueueStatus;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Collections;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ final class SeriesSampler {
     totalsBefore = totals;
     countsBefore = counts;
     beforeNanos = nanos;
-    broker.operations().history().record(middleMs, observedMs, values);
+    BrokerAdmin.of(broker).history().record(middleMs, observedMs, values);
   }
 
   private void addTotals(Flow.Totals totals, Tally total) {

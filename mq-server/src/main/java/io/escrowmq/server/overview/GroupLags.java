@@ -1,13 +1,14 @@
 package io.escrowmq.server.overview;
 
 import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupStatus;
+import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
-import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
@@ -60,12 +61,12 @@ public final class GroupLags {
 
   /** Creates an instance for queries about all groups. Reads all offsets immediately. */
   public static GroupLags ofAll(BrokerServices broker) {
-    return new GroupLags(broker, broker.operations().groups().admin().statuses());
+    return new GroupLags(broker, BrokerAdmin.of(broker).groups().statuses());
   }
 
   /** Creates an instance for queries about a few groups. Reads each group's offsets on demand. */
   public static GroupLags ofSome(BrokerServices broker) {
-    return new GroupLags(broker, broker.operations().groups().admin()::status);
+    return new GroupLags(broker, BrokerAdmin.of(broker).groups()::status);
   }
 
   /**
@@ -73,7 +74,7 @@ public final class GroupLags {
    * topics are ignored.
    */
   public static GroupLags inTopic(BrokerServices broker, String topic) {
-    return new GroupLags(broker, broker.operations().groups().admin().statusesIn(topic));
+    return new GroupLags(broker, BrokerAdmin.of(broker).groups().statusesIn(topic));
   }
 
   /** A group and one topic that it reads. */
@@ -108,10 +109,8 @@ public final class GroupLags {
   public void load(List<String> groups) {
     List<String> unknown = groups.stream().filter(it -> !statuses.containsKey(it)).toList();
     if (!unknown.isEmpty()) {
-      broker
-          .operations()
+      BrokerAdmin.of(broker)
           .groups()
-          .admin()
           .statusesOf(unknown)
           .forEach(it -> statuses.put(it.group(), it));
     }

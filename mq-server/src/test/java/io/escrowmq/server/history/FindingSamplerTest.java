@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.escrowmq.broker.history.FindingEpisode;
 import io.escrowmq.broker.history.StoredHistory;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.history.FindingEpisode;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageContext;

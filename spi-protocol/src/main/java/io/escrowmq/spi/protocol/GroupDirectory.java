@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol;
 
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +58,6 @@ public interface GroupDirectory {
 
   /** The offsets of the groups. */
   GroupProgress progress();
-
-  /** The lag and the pauses of the groups. */
-  default GroupAdmin admin() {
-    throw new UnsupportedOperationException("this server does not report the status of groups");
-  }
 
   /** The topics that groups are forbidden to read. */
   ReadRules readRules();

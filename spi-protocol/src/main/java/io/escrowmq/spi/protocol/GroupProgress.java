@@ -89,4 +89,23 @@ public interface GroupProgress {
    * @param offsets the new offsets in the queues of the topic
    */
   void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets);
+
+  /** Returns a consumer group's unconsumed messages by queue, in ascending order of the queues. */
+  default Map<QueueId, Backlog> backlogOf(String consumerGroup) {
+    throw new UnsupportedOperationException("this server does not report the backlog of groups");
+  }
+
+  /** Like {@link #backlogOf} for all groups, from one scan of the store. */
+  default Map<String, Map<QueueId, Backlog>> backlogs() {
+    Map<String, Map<QueueId, Backlog>> found = new TreeMap<>();
+    all().keySet().forEach(group -> found.put(group, backlogOf(group)));
+    return found;
+  }
+
+  /**
+   * The messages of one queue that a group has not consumed.
+   *
+   * @param inFlight the part of the lag that consumers have received and are working on
+   */
+  record Backlog(long lag, long inFlight) {}
 }

@@ -2,7 +2,6 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
-import io.escrowmq.spi.protocol.history.MetricHistory;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
@@ -109,11 +108,6 @@ public interface Operations {
   /** Quota administration. */
   default QuotaAdmin quotas() {
     throw new UnsupportedOperationException("this server does not support quotas");
-  }
-
-  /** Returns the stored metrics and findings of the last seven days. */
-  default MetricHistory history() {
-    throw new UnsupportedOperationException("this server does not keep a history");
   }
 
   /** The record of changes made by operators. */

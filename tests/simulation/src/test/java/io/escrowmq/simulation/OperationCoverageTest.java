@@ -3,6 +3,7 @@ package io.escrowmq.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.archive.ArchiveAdmin;
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.DeviceServices;
 import java.io.IOException;
@@ -46,7 +47,9 @@ class OperationCoverageTest {
   private static Set<String> operations() {
     Set<String> operations = new TreeSet<>();
     Set<Class<?>> seen =
-        new HashSet<>(Set.of(BrokerServices.class, DeviceServices.class, ArchiveAdmin.class));
+        new HashSet<>(
+            Set.of(
+                BrokerServices.class, BrokerAdmin.class, DeviceServices.class, ArchiveAdmin.class));
     Deque<Class<?>> unvisited = new ArrayDeque<>(seen);
     while (!unvisited.isEmpty()) {
       for (Method method : unvisited.remove().getMethods()) {
@@ -72,7 +75,7 @@ class OperationCoverageTest {
   private static boolean isService(Class<?> type) {
     return type.isInterface()
         && !type.isSealed()
-        && type.getName().startsWith(BrokerServices.class.getPackageName());
+        && type.getName().matches("io\\.escrowmq\\.(spi\\.protocol|broker)\\..*");
   }
 
   /**

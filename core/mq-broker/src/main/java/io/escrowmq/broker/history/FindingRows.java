@@ -3,8 +3,6 @@ package io.escrowmq.broker.history;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.codec.HashFunctions;
-import io.escrowmq.spi.protocol.history.FindingEpisode;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;

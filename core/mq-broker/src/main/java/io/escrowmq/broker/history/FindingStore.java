@@ -2,8 +2,6 @@ package io.escrowmq.broker.history;
 
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
-import io.escrowmq.spi.protocol.history.FindingEpisode;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;

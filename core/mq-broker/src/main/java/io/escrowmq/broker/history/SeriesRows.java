@@ -3,8 +3,6 @@ package io.escrowmq.broker.history;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.codec.HashFunctions;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

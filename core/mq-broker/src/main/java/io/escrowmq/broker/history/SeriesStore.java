@@ -2,9 +2,6 @@ package io.escrowmq.broker.history;
 
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;

@@ -10,7 +10,6 @@ import io.escrowmq.broker.sending.DelayedMessageCanceller;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.GroupDirectory;
-import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
@@ -88,7 +87,7 @@ public final class BrokerMessageAdmin implements MessageDesk {
   }
 
   @Override
-  public DeadLetterDesk deadLetters() {
+  public DeadLetterAdmin deadLetters() {
     return deadLetterAdmin;
   }
 }

@@ -2,6 +2,8 @@ package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.letters.DeadLetterChange.Effect;
+import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -13,9 +15,6 @@ import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Effect;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -25,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves operators' requests about dead letters. Blocks. Thread-safe. */
-public final class DeadLetterAdmin implements DeadLetterDesk {
+public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges {
 
   private final BlockStorage storage;
   private final TimeSource time;

@@ -26,7 +26,6 @@ import io.escrowmq.spi.protocol.ReadRules;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
@@ -173,7 +172,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     return new StoredProgress();
   }
 
-  @Override
+  /** The lag and the pauses of the groups. */
   public GroupAdmin admin() {
     return new BrokerGroupAdmin(
         storage,
@@ -275,6 +274,18 @@ public final class BrokerGroupDirectory implements GroupDirectory {
                 redelivery.sendBacks().forget(consumerGroup);
                 pulls.changes().afterReset(consumerGroup, target);
               }));
+    }
+
+    @Override
+    public Map<QueueId, Backlog> backlogOf(String consumerGroup) {
+      return admin().status(consumerGroup).backlog();
+    }
+
+    @Override
+    public Map<String, Map<QueueId, Backlog>> backlogs() {
+      Map<String, Map<QueueId, Backlog>> found = new TreeMap<>();
+      admin().statuses().forEach(it -> found.put(it.group(), it.backlog()));
+      return found;
     }
 
     @Override

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.broker.runtime.TableScan;
-import io.escrowmq.spi.protocol.history.FindingEpisode;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.RetentionClock;

@@ -1,6 +1,7 @@
 package io.escrowmq.node.names;
 
-import io.escrowmq.broker.operating.BrokerOperations;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
@@ -70,7 +71,7 @@ public record NamedBroker(
         new NamedConsumeServices(broker, mapping),
         new NamedGroups(broker, mapping),
         new NamedOffsets(broker, mapping),
-        operations(broker.operations(), mapping, resets),
+        operations(broker, mapping, resets),
         broker.streams(),
         broker.links(),
         new NamedOutboxes(broker.outboxes(), sending, index),
@@ -83,7 +84,8 @@ public record NamedBroker(
    * covers only this name's queues.
    */
   private static Operations operations(
-      Operations whole, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {
+      BrokerServices broker, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {
+    Operations whole = broker.operations();
     return new BrokerOperations(
         new NamedGroupDirectory(whole.groups(), queueNumberMapping, resets),
         whole.values(),
@@ -98,7 +100,7 @@ public record NamedBroker(
         whole.quotas(),
         whole.auditLog(),
         whole.traffic(),
-        whole.history(),
+        BrokerAdmin.of(broker),
         whole.retention(),
         whole::isReady,
         whole.startedAtMs());

@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.ReadRules;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
 import java.util.List;
@@ -80,11 +79,6 @@ record NamedGroupDirectory(
   }
 
   @Override
-  public GroupAdmin admin() {
-    return new NamedGroupAdmin(all.admin(), queueNumberMapping);
-  }
-
-  @Override
   public ReadRules readRules() {
     return all.readRules();
   }
@@ -122,6 +116,18 @@ record NamedGroupDirectory(
       Map<QueueId, Long> inner = new HashMap<>();
       offsets.forEach((queue, offset) -> inner.put(queueNumberMapping.toInternal(queue), offset));
       delegate.move(consumerGroup, inner);
+    }
+
+    @Override
+    public Map<QueueId, Backlog> backlogOf(String consumerGroup) {
+      return new TreeMap<>(queueNumberMapping.toExternal(delegate.backlogOf(consumerGroup)));
+    }
+
+    @Override
+    public Map<String, Map<QueueId, Backlog>> backlogs() {
+      Map<String, Map<QueueId, Backlog>> found = new TreeMap<>(delegate.backlogs());
+      found.replaceAll((_, queues) -> new TreeMap<>(queueNumberMapping.toExternal(queues)));
+      return found;
     }
 
     @Override

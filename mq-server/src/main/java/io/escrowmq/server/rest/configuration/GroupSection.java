@@ -2,6 +2,8 @@ package io.escrowmq.server.rest.configuration;
 
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
@@ -12,7 +14,6 @@ import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.TopicChanges;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -185,7 +186,7 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   }
 
   private long lossOfDeletion(String name) {
-    GroupAdmin.DeletionEffect effect = groups().admin().previewDeletion(name);
+    GroupAdmin.DeletionEffect effect = BrokerAdmin.of(broker).groups().previewDeletion(name);
     MessageLossGuard.requireNoMembers(effect.members());
     return effect.deadLetters() + effect.retries();
   }

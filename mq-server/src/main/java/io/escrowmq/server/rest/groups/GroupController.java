@@ -1,6 +1,9 @@
 package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupStatus;
+import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.overview.VisibleGroups;
@@ -12,8 +15,6 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.groups.ClientView.ConsumerView;
 import io.escrowmq.spi.protocol.GroupDirectory;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
-import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
@@ -226,7 +227,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
           "Group " + name + " already exists",
           "Show it with './mq group show " + name + "'.");
     }
-    directory().admin().ensureExists(name);
+    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
     return ResponseEntity.status(HttpStatus.CREATED).body(request);
   }
 

@@ -1,6 +1,8 @@
 package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.AnsweredBy;
@@ -15,7 +17,6 @@ import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.RetryPolicy;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -113,7 +114,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
                 Collectors.toMap(
                     queue -> queue,
                     queue -> target.applyAsLong(queue, brokers.current().offsets().bounds(queue))));
-    List<GroupAdmin.ResetEffect> effects = groups().admin().previewReset(name, offsets);
+    List<GroupAdmin.ResetEffect> effects =
+        BrokerAdmin.of(brokers.current()).groups().previewReset(name, offsets);
     List<QueueMove> queues =
         effects.stream()
             .map(it -> new QueueMove(it.queue().queue(), it.from(), it.to(), null))
@@ -125,7 +127,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
       caller.recordReason(request.reason());
       MessageLossGuard.require(
           request.expected(), skipped, "messages that " + name + " has not received yet");
-      groups().admin().ensureExists(name);
+      BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
     }
@@ -185,7 +187,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
   GroupSettingsView update(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
-    groups().admin().ensureExists(name);
+    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
     GroupConfig old = groups().find(name).orElseThrow(() -> NotFoundErrors.group(name));
     Map<String, String> attributes = new HashMap<>(old.attributes());
     if (request.priorityFactor() != null) {
@@ -244,8 +246,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
           "'paused' is required", "Send {\"paused\":true} to pause the group, or false to resume.");
     }
     caller.recordReason(request.reason());
-    groups().admin().ensureExists(name);
-    groups().admin().setPaused(name, paused);
+    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
+    BrokerAdmin.of(brokers.current()).groups().setPaused(name, paused);
     return request;
   }
 
@@ -287,7 +289,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
   @MergedBy(GroupMerges.DeleteMerge.class)
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name, new GroupCreation(false));
-    GroupAdmin.DeletionEffect effect = groups().admin().previewDeletion(name);
+    GroupAdmin.DeletionEffect effect =
+        BrokerAdmin.of(brokers.current()).groups().previewDeletion(name);
     GroupLoss loss =
         new GroupLoss(
             effect.deadLetters() + effect.retries(),

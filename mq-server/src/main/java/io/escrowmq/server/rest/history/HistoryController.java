@@ -1,15 +1,16 @@
 package io.escrowmq.server.rest.history;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.history.MetricHistory;
+import io.escrowmq.broker.history.SeriesInterval;
+import io.escrowmq.broker.history.SeriesName;
+import io.escrowmq.broker.history.SeriesValues;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.server.settings.EscrowSettings;
-import io.escrowmq.spi.protocol.history.MetricHistory;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
@@ -128,6 +129,6 @@ final class HistoryController {
           "This server records no history",
           "Set escrowmq.history.enabled=true, and restart the server.");
     }
-    return brokers.current().operations().history();
+    return BrokerAdmin.of(brokers.current()).history();
   }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
-import io.escrowmq.spi.protocol.history.SeriesValues;
+import io.escrowmq.broker.history.SeriesInterval;
+import io.escrowmq.broker.history.SeriesValues;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

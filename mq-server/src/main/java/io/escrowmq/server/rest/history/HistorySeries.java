@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.history;
 
+import io.escrowmq.broker.history.SeriesInterval;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.escrowmq.server.rest.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.history.FindingEpisode;
+import io.escrowmq.broker.history.ObservedFinding;
 import io.escrowmq.server.overview.Finding;
-import io.escrowmq.spi.protocol.history.FindingEpisode;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

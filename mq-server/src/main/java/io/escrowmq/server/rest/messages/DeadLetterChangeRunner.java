@@ -1,5 +1,9 @@
 package io.escrowmq.server.rest.messages;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.letters.DeadLetterChange.Effect;
+import io.escrowmq.broker.letters.DeadLetterChange.Operation;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.NotFoundErrors;
@@ -7,9 +11,6 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.messages.DeadLetterChangeRequest.Position;
 import io.escrowmq.server.rest.messages.DeadLetterChangeRequest.Selection;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Effect;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Operation;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
@@ -181,9 +182,7 @@ final class DeadLetterChangeRunner {
             Boolean.TRUE.equals(request.again()),
             caller.identity(),
             Objects.requireNonNullElse(request.reason(), ""));
-    return broker
-        .operations()
-        .messageAdmin()
+    return BrokerAdmin.of(broker)
         .deadLetters()
         .change(new DeadLetterChange(order, operation, preview));
   }

@@ -1,10 +1,10 @@
 package io.escrowmq.server.rest.messages;
 
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import org.springframework.web.bind.annotation.PathVariable;

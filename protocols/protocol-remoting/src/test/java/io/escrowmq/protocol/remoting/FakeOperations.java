@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.admin.ConsumeStatsEncoder;
 import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -9,7 +10,6 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.ReadRules;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.audit.AuditLog;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.storage.QueueId;
@@ -126,8 +126,11 @@ final class FakeOperations
   }
 
   @Override
-  public GroupAdmin admin() {
-    return new FakeGroupAdmin(this);
+  public Map<QueueId, Backlog> backlogOf(String group) {
+    Map<QueueId, Backlog> backlog = new TreeMap<>();
+    places(group, ConsumeStatsEncoder.topics(of(group)))
+        .forEach((queue, place) -> backlog.put(queue, new Backlog(place.behind(), 0)));
+    return backlog;
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.ReadRules;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +40,7 @@ record CheckedGroupDirectory(
 
   @Override
   public void delete(String consumerGroup, boolean withOffsets) {
-    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DELETE);
-    new RetryAndDeadLetterGuard(broker, permissionChecker).requireToDelete(consumerGroup);
+    permissionChecker.requireToDeleteGroup(broker, consumerGroup);
     groups.delete(consumerGroup, withOffsets);
   }
 
@@ -75,10 +73,5 @@ record CheckedGroupDirectory(
   @Override
   public ReadRules readRules() {
     return new CheckedReadRules(groups.readRules(), permissionChecker);
-  }
-
-  @Override
-  public GroupAdmin admin() {
-    return new CheckedGroupAdmin(broker, groups.admin(), permissionChecker);
   }
 }

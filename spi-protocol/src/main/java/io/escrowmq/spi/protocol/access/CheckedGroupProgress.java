@@ -31,20 +31,20 @@ record CheckedGroupProgress(
     return eachWithoutDeniedTopics(progress.ofTopics(topics));
   }
 
-  private Map<String, Map<QueueId, Long>> eachWithoutDeniedTopics(
-      Map<String, Map<QueueId, Long>> byGroup) {
-    Map<String, Map<QueueId, Long>> shown = new TreeMap<>(byGroup);
+  private <T> Map<String, Map<QueueId, T>> eachWithoutDeniedTopics(
+      Map<String, Map<QueueId, T>> byGroup) {
+    Map<String, Map<QueueId, T>> shown = new TreeMap<>(byGroup);
     shown.replaceAll((_, offsets) -> withoutDeniedTopics(offsets));
     return shown;
   }
 
   /** Omits the topics that an ACL entry denies to the caller. */
-  private Map<QueueId, Long> withoutDeniedTopics(Map<QueueId, Long> offsets) {
+  private <T> Map<QueueId, T> withoutDeniedTopics(Map<QueueId, T> offsets) {
     if (!permissionChecker.hasDeniedTopics()) {
       return offsets;
     }
     MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
-    Map<QueueId, Long> shown = new LinkedHashMap<>(offsets);
+    Map<QueueId, T> shown = new LinkedHashMap<>(offsets);
     List<QueueId> allowed =
         permissionChecker.filterAllowed(
             List.copyOf(offsets.keySet()), queue -> permissions.denial(queue.topic(), List.of()));
@@ -72,6 +72,18 @@ record CheckedGroupProgress(
     }
     offsets.forEach((queue, to) -> retryOffsetGuard.require(consumerGroup, queue, to));
     progress.move(consumerGroup, offsets);
+  }
+
+  @Override
+  public Map<QueueId, Backlog> backlogOf(String consumerGroup) {
+    permissionChecker.requireDescribe(Resource.group(consumerGroup));
+    return withoutDeniedTopics(progress.backlogOf(consumerGroup));
+  }
+
+  @Override
+  public Map<String, Map<QueueId, Backlog>> backlogs() {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return eachWithoutDeniedTopics(progress.backlogs());
   }
 
   @Override

@@ -2,15 +2,9 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-import io.escrowmq.spi.protocol.security.Action;
-import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Principal;
-import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.Message;
@@ -18,8 +12,6 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 record CheckedMessageAdmin(
     BrokerServices broker, MessageDesk admin, PermissionChecker permissionChecker)
@@ -82,16 +74,9 @@ record CheckedMessageAdmin(
         .ifPresent(message -> {
           permissionChecker.requireWithoutNamingTopic(
               message, PermissionChecker.GET, "cancel this delayed message");
-          requireToSendByHand(permissionChecker, message.topic());
+          permissionChecker.requireToSendByHand(message.topic());
         });
     return permissionChecker.asAuthor(() -> admin.cancelDelayed(id, preview));
-  }
-
-  private static void requireToSendByHand(PermissionChecker permissionChecker, String topic) {
-    Need need = new Need(Resource.topic(topic), PermissionChecker.PUB);
-    if (topic.equals(SagaDesk.TOPIC) || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
-      permissionChecker.require(need);
-    }
   }
 
   @Override
@@ -130,26 +115,10 @@ record CheckedMessageAdmin(
     public Outcome resend(Order order) {
       permissionChecker.requireGroup(order.consumerGroup(), PermissionChecker.UPDATE);
       if (permissionChecker.hasDeniedTopics()) {
-        stored(order).forEach(permissionChecker::requireNotDeniedToSend);
+        PermissionChecker.deadLetters(offsets, order)
+            .forEach(permissionChecker::requireNotDeniedToSend);
       }
       return admin.resend(order);
-    }
-
-    @Override
-    public DeadLetterChange.Effect change(DeadLetterChange change) {
-      Order order = change.order();
-      permissionChecker.requireGroup(order.consumerGroup(), PermissionChecker.UPDATE);
-      if (change.operation() instanceof DeadLetterChange.Move(String topic)) {
-        requireToSendByHand(permissionChecker, topic);
-        stored(order).forEach(it -> requireToMove(it, topic));
-      } else if (permissionChecker.hasDeniedTopics()) {
-        stored(order)
-            .forEach(
-                change.operation() instanceof DeadLetterChange.Purge
-                    ? this::requireToRemove
-                    : permissionChecker::requireNotDeniedToSend);
-      }
-      return permissionChecker.asAuthor(() -> admin.change(change));
     }
 
     @Override
@@ -162,37 +131,6 @@ record CheckedMessageAdmin(
     public void consumed(String consumerGroup, Letter letter, String operator) {
       permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
       admin.consumed(consumerGroup, letter, operator);
-    }
-
-    /** A moved message loses its origin, so the caller must be able to read the message already. */
-    private void requireToMove(Message deadLetter, String topic) {
-      permissionChecker.requireMessage(deadLetter, PermissionChecker.READ);
-      requireToRemove(deadLetter);
-      permissionChecker.bodies().requireCopyable(deadLetter, topic);
-      // Consumers receive unmasked bodies, so the caller must not gain the message as a consumer.
-      List<String> origins = MessageOrigin.all(deadLetter);
-      List<String> sources = origins.isEmpty() ? List.of(deadLetter.topic()) : origins;
-      if (permissionChecker.bodies().restricts(sources)
-          && permissionChecker.allows(new Need(Resource.topic(topic), PermissionChecker.SUB))) {
-        sources.forEach(it -> permissionChecker.requireTopic(it, PermissionChecker.SUB));
-      }
-    }
-
-    private void requireToRemove(Message deadLetter) {
-      for (Set<Action> actions : List.of(PermissionChecker.READ, PermissionChecker.DELETE)) {
-        permissionChecker.throwIfRejected(
-            permissionChecker
-                .messages(actions)
-                .denial(deadLetter.topic(), MessageOrigin.all(deadLetter)));
-      }
-    }
-
-    private Stream<Message> stored(Order order) {
-      String topic = MessageOrigin.deadLettersOf(order.consumerGroup());
-      return order.letters().stream()
-          .flatMap(letter ->
-              offsets.look(new QueueId(topic, letter.queue()), letter.offset(), 1).stream()
-                  .filter(message -> message.queueOffset() == letter.offset()));
     }
   }
 }

@@ -8,7 +8,6 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
-import io.escrowmq.spi.protocol.history.MetricHistory;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
@@ -71,11 +70,6 @@ record CheckedOperations(
   @Override
   public JobAdmin jobs() {
     return new CheckedJobs(operations.jobs(), permissionChecker);
-  }
-
-  @Override
-  public MetricHistory history() {
-    return new CheckedMetricHistory(operations.history(), permissionChecker);
   }
 
   @Override

@@ -1,9 +1,12 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Action;
@@ -15,13 +18,16 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,25 +35,40 @@ import java.util.stream.Stream;
 
 /**
  * Checks the permissions of one caller. Users and ACLs can change while a caller is connected, so
- * every check uses the current state. Thread-safe; served from memory.
+ * every check uses the current state. Public for the server's administration, whose wrappers are
+ * outside the SPI. Thread-safe; served from memory, unless a method takes services.
  */
-record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
+@Internal
+public record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
 
   /** The actions of which any one allows viewing a resource's state. */
-  static final Set<Action> DESCRIBE = Set.of(Action.SUB, Action.GET, Action.UPDATE);
+  public static final Set<Action> DESCRIBE = Set.of(Action.SUB, Action.GET, Action.UPDATE);
 
   /** The actions that allow reading messages. */
-  static final Set<Action> READ = Set.of(Action.SUB, Action.GET);
+  public static final Set<Action> READ = Set.of(Action.SUB, Action.GET);
 
-  static final Set<Action> PUB = Set.of(Action.PUB);
-  static final Set<Action> SUB = Set.of(Action.SUB);
-  static final Set<Action> GET = Set.of(Action.GET);
-  static final Set<Action> UPDATE = Set.of(Action.UPDATE);
-  static final Set<Action> DELETE = Set.of(Action.DELETE);
-  static final Set<Action> LIST = Set.of(Action.LIST, Action.GET);
-  static final Set<Action> SUB_OR_UPDATE = Set.of(Action.SUB, Action.UPDATE);
-  static final Set<Action> CREATE = Set.of(Action.CREATE);
-  static final Set<Action> CREATE_OR_UPDATE = Set.of(Action.CREATE, Action.UPDATE);
+  public static final Set<Action> PUB = Set.of(Action.PUB);
+  public static final Set<Action> SUB = Set.of(Action.SUB);
+  public static final Set<Action> GET = Set.of(Action.GET);
+  public static final Set<Action> UPDATE = Set.of(Action.UPDATE);
+  public static final Set<Action> DELETE = Set.of(Action.DELETE);
+  public static final Set<Action> LIST = Set.of(Action.LIST, Action.GET);
+  public static final Set<Action> SUB_OR_UPDATE = Set.of(Action.SUB, Action.UPDATE);
+  public static final Set<Action> CREATE = Set.of(Action.CREATE);
+  public static final Set<Action> CREATE_OR_UPDATE = Set.of(Action.CREATE, Action.UPDATE);
+
+  /**
+   * Creates a further checked service for the caller of these services.
+   *
+   * @param wrapper receives the unchecked services and the caller's checker
+   * @return empty if the services check no permissions
+   */
+  public static <T> Optional<T> wrap(
+      BrokerServices services, BiFunction<BrokerServices, PermissionChecker, T> wrapper) {
+    return services.operations() instanceof CheckedOperations checked
+        ? Optional.of(wrapper.apply(checked.broker(), checked.permissionChecker()))
+        : Optional.empty();
+  }
 
   /** Returns a checker for another caller. */
   PermissionChecker forCaller(Caller other) {
@@ -58,7 +79,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Returns the caller's current principal. Throws if the caller is unauthenticated or the login is
    * no longer valid.
    */
-  Principal user() {
+  public Principal user() {
     return caller
         .currentPrincipal(authority)
         .orElseThrow(() ->
@@ -73,15 +94,15 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /** Throws unless the caller has at least one of these permissions on the resource. */
-  void require(Resource resource, Set<Action> anyOf) {
+  public void require(Resource resource, Set<Action> anyOf) {
     require(new Need(resource, anyOf));
   }
 
-  void require(Need need) {
+  public void require(Need need) {
     throwIfRejected(user().refusal(need, caller.address()));
   }
 
-  void requireTopic(String topic, Set<Action> anyOf) {
+  public void requireTopic(String topic, Set<Action> anyOf) {
     require(Resource.topic(topic), anyOf);
     if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
       requireMessages(
@@ -90,7 +111,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
-  void requireGroup(String group, Set<Action> anyOf) {
+  public void requireGroup(String group, Set<Action> anyOf) {
     require(Resource.group(group), anyOf);
   }
 
@@ -100,12 +121,12 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     requireGroup(group, anyOf);
   }
 
-  void requireCluster(Set<Action> anyOf) {
+  public void requireCluster(Set<Action> anyOf) {
     require(cluster, anyOf);
   }
 
   /** Throws unless the caller may view the resource or the whole cluster. */
-  void requireDescribe(Resource resource) {
+  public void requireDescribe(Resource resource) {
     if (!allows(new Need(cluster, LIST))) {
       require(resource, DESCRIBE);
     }
@@ -139,7 +160,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
         .findFirst();
   }
 
-  void requireSuperUser(String operation) {
+  public void requireSuperUser(String operation) {
     Principal user = user();
     if (!user.superUser()) {
       throw rejection(
@@ -153,7 +174,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /** Throws unless the caller has the role. Super users have all roles. */
-  void requireRole(Role role, String operation) {
+  public void requireRole(Role role, String operation) {
     Principal user = user();
     if (!user.has(role)) {
       throw rejection(
@@ -184,7 +205,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Returns the caller's current access to bodies, through which every message for an operator must
    * pass.
    */
-  BodyAccess bodies() {
+  public BodyAccess bodies() {
     return authority.bodies().as(caller);
   }
 
@@ -205,11 +226,11 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Throws unless the caller is allowed one of the actions on the message. Unlike {@code
    * requireWithoutNamingTopic}, the error may reveal the message's topic.
    */
-  void requireMessage(Message message, Set<Action> anyOf) {
+  public void requireMessage(Message message, Set<Action> anyOf) {
     throwIfRejected(messages(anyOf).refusal(message));
   }
 
-  void throwIfRejected(Optional<String> refusal) {
+  public void throwIfRejected(Optional<String> refusal) {
     if (refusal.isPresent()) {
       throw rejection(refusal.get());
     }
@@ -219,7 +240,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Returns the reason if an ACL entry denies the operation, regardless of the caller's roles and
    * other permissions.
    */
-  Optional<String> denial(Resource resource, Set<Action> anyOf) {
+  public Optional<String> denial(Resource resource, Set<Action> anyOf) {
     Principal user = user();
     Need need = new Need(resource, anyOf);
     return user.denial(need, caller.address()).map(entry -> denialMessage(user, need, entry));
@@ -237,14 +258,14 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Whether any ACL entry of the caller denies a topic. If not, per-topic denial checks can be
    * skipped.
    */
-  boolean hasDeniedTopics() {
+  public boolean hasDeniedTopics() {
     return user().isDeniedTopics();
   }
 
   /**
    * Runs a call with the caller as the audit author, unless the protocol has already set an author.
    */
-  <T> T asAuthor(Supplier<T> call) {
+  public <T> T asAuthor(Supplier<T> call) {
     if (!Author.current().user().isEmpty()) {
       return call.get();
     }
@@ -259,7 +280,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /** Like {@link #asAuthor}, for a call without a result. */
-  void runAsAuthor(Runnable call) {
+  public void runAsAuthor(Runnable call) {
     boolean _ =
         asAuthor(() -> {
           call.run();
@@ -270,7 +291,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   /**
    * Throws if an ACL entry forbids the caller to read the message or to send to its origin topics.
    */
-  void requireNotDeniedToSend(Message message) {
+  public void requireNotDeniedToSend(Message message) {
     List<String> origins = MessageOrigin.all(message);
     throwIfRejected(messages(READ).denial(message.topic(), origins));
     throwIfRejected(messages(PUB).denial(message.topic(), origins));
@@ -280,7 +301,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Returns the elements that the caller may see, and reports to the caller's protocol if any are
    * omitted.
    */
-  <T> List<T> filterAllowed(List<T> all, Function<T, Optional<String>> refusal) {
+  public <T> List<T> filterAllowed(List<T> all, Function<T, Optional<String>> refusal) {
     List<T> allowed = new ArrayList<>();
     Optional<String> reason = Optional.empty();
     for (T one : all) {
@@ -325,7 +346,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
         .formatted(user.name(), actions, need.resource().text(), entry.resources().text());
   }
 
-  boolean allows(Need need) {
+  public boolean allows(Need need) {
     return user().refusal(need, caller.address()).isEmpty();
   }
 
@@ -364,5 +385,33 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
       return CompletableFuture.failedFuture(e);
     }
     return call.get();
+  }
+
+  /** Throws unless an entry or the role OPERATE lets the caller send to the topic. */
+  public void requireToSendByHand(String topic) {
+    Need need = new Need(Resource.topic(topic), PUB);
+    if (topic.equals(SagaDesk.TOPIC) || !allowsByRole(Role.OPERATE, need)) {
+      require(need);
+    }
+  }
+
+  /** Returns the reason if an ACL entry denies the messages with this topic and these origins. */
+  public Optional<String> messageDenial(String topic, List<String> origins, Set<Action> anyOf) {
+    return messages(anyOf).denial(topic, origins);
+  }
+
+  /** Throws unless the caller may delete the group with its failed messages. Blocks. */
+  public void requireToDeleteGroup(BrokerServices unchecked, String group) {
+    requireGroup(group, DELETE);
+    new RetryAndDeadLetterGuard(unchecked, this).requireToDelete(group);
+  }
+
+  /** Reads the dead letters of a request, so that their origins can be checked. Blocks. */
+  public static Stream<Message> deadLetters(OffsetServices offsets, DeadLetterDesk.Order order) {
+    String topic = MessageOrigin.deadLettersOf(order.consumerGroup());
+    return order.letters().stream()
+        .flatMap(letter ->
+            offsets.look(new QueueId(topic, letter.queue()), letter.offset(), 1).stream()
+                .filter(message -> message.queueOffset() == letter.offset()));
   }
 }

@@ -6,10 +6,7 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The admin service that resends (redrives), moves and purges dead letters. Blocking and
- * thread-safe.
- */
+/** The admin service that resends (redrives) dead letters. Blocking and thread-safe. */
 public interface DeadLetterDesk {
 
   /** The maximum number of dead letters per request. */
@@ -58,16 +55,6 @@ public interface DeadLetterDesk {
    *     ErrorCode#ILLEGAL_OPERATION} if the group's members read no retry topic
    */
   Outcome resend(Order order);
-
-  /**
-   * Resends, moves or purges dead letters, or previews the change. Each dead letter changes
-   * atomically, together with an audit record, so a failed call can be repeated.
-   *
-   * @throws BrokerException as {@link #resend} does, or if the target topic rejects a message
-   */
-  default DeadLetterChange.Effect change(DeadLetterChange change) {
-    throw new UnsupportedOperationException("this server only resends dead letters");
-  }
 
   /**
    * Returns the offsets, in ascending order, of the dead letters that were moved or purged but are

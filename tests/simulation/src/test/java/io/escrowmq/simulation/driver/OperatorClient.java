@@ -1,5 +1,6 @@
 package io.escrowmq.simulation.driver;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.simulation.model.CleanupRules;
 import io.escrowmq.simulation.model.Draft;
@@ -216,6 +217,6 @@ public final class OperatorClient {
   }
 
   public long lagOf(String group) {
-    return groups().admin().status(group).lag();
+    return BrokerAdmin.of(services()).groups().status(group).lag();
   }
 }

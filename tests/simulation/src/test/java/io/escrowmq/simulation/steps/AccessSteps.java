@@ -1,5 +1,6 @@
 package io.escrowmq.simulation.steps;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.simulation.driver.ApplicationClient;
 import io.escrowmq.simulation.driver.Configuration;
 import io.escrowmq.simulation.driver.OperatorClient;
@@ -86,7 +87,7 @@ final class AccessSteps {
               .groups()
               .readRules()
               .forbid(subject, model.group(subject).spec().topic(), inForce);
-      case GROUP_PAUSED -> operator.groups().admin().setPaused(subject, inForce);
+      case GROUP_PAUSED -> BrokerAdmin.of(operator.services()).groups().setPaused(subject, inForce);
       case USER_DISABLED ->
           operator.services().authority().users().update(subject, _ -> operator.applicationUser());
     }

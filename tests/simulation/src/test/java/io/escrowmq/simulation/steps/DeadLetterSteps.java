@@ -1,5 +1,9 @@
 package io.escrowmq.simulation.steps;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.letters.DeadLetterChange.Effect;
+import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.simulation.driver.Answers;
 import io.escrowmq.simulation.driver.MessageCatalog;
@@ -12,8 +16,6 @@ import io.escrowmq.simulation.model.TopicModel;
 import io.escrowmq.simulation.nodes.NodeSpec;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange.Effect;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -165,7 +167,7 @@ final class DeadLetterSteps {
       DeadLetterDesk.Order order,
       DeadLetterChange.Operation operation,
       int expectedCount) {
-    DeadLetterDesk admin = broker.operator().messages().deadLetters();
+    DeadLetterChanges admin = BrokerAdmin.of(broker.operator().services()).deadLetters();
     Answers.requireOtherGroupsUnchanged(
         broker,
         order.consumerGroup(),

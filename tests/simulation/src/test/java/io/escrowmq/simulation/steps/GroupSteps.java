@@ -1,5 +1,7 @@
 package io.escrowmq.simulation.steps;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.simulation.driver.Answers;
 import io.escrowmq.simulation.driver.SimulatedBroker;
 import io.escrowmq.simulation.model.GroupModel;
@@ -7,7 +9,6 @@ import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.StoredMessage;
 import io.escrowmq.spi.protocol.GroupProgress;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +41,8 @@ final class GroupSteps {
         offsets.put(queue, targetOffset(broker, queue));
       }
       if (model.hasExactProgress(broker.nowMs())) {
-        broker
-            .operator()
+        BrokerAdmin.of(broker.operator().services())
             .groups()
-            .admin()
             .previewReset(group, offsets)
             .forEach(it -> checkPreview(it, model, broker.nowMs()));
       }

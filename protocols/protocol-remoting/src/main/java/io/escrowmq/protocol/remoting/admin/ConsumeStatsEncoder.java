@@ -8,9 +8,8 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Flow.Kind;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.GroupProgress.Backlog;
 import io.escrowmq.spi.protocol.GroupProgress.Place;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
-import io.escrowmq.spi.protocol.groups.QueueStatus;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,25 +30,23 @@ public final class ConsumeStatsEncoder {
 
   /** Returns the response body for request 208, covering every queue of the given topics. */
   Object of(String group, Set<String> topics) {
-    return json(group, topics, services.operations().groups().admin().status(group).queues());
+    return json(group, topics, services.operations().groups().progress().backlogOf(group));
   }
 
   /** Returns the response body for request 317: the offsets and lag of every group. */
   Object all(GroupDirectory groups, boolean onlyOrdered) {
-    List<QueueStatus> total = new ArrayList<>();
-    Map<String, List<QueueStatus>> queues =
-        groups.admin().statuses().stream()
-            .collect(Collectors.toMap(GroupStatus::group, GroupStatus::queues));
+    List<Backlog> total = new ArrayList<>();
+    Map<String, Map<QueueId, Backlog>> queues = groups.progress().backlogs();
     List<Object> all = new ArrayList<>();
     for (GroupConfig group : groups.list()) {
       if (onlyOrdered && !group.ordered()) {
         continue;
       }
-      List<QueueStatus> own = queues.getOrDefault(group.name(), List.of());
-      total.addAll(own);
+      Map<QueueId, Backlog> own = queues.getOrDefault(group.name(), Map.of());
+      total.addAll(own.values());
       List<Object> byTopic =
-          own.stream()
-              .map(it -> it.queue().topic())
+          own.keySet().stream()
+              .map(QueueId::topic)
               .distinct()
               .map(topic -> json(group.name(), Set.of(topic), own))
               .toList();
@@ -61,9 +58,9 @@ public final class ConsumeStatsEncoder {
         "consumeStatsList",
         all,
         "totalDiff",
-        total.stream().mapToLong(QueueStatus::lag).sum(),
+        total.stream().mapToLong(Backlog::lag).sum(),
         "totalInflightDiff",
-        total.stream().mapToLong(QueueStatus::inFlight).sum());
+        total.stream().mapToLong(Backlog::inFlight).sum());
   }
 
   /** Returns the response body for request 43: offsets by {@code topic@group} and queue. */
@@ -96,9 +93,7 @@ public final class ConsumeStatsEncoder {
     return services.operations().groups().progress().places(group, topics);
   }
 
-  private Object json(String group, Set<String> topics, List<QueueStatus> queues) {
-    Map<QueueId, Long> inFlight =
-        queues.stream().collect(Collectors.toMap(QueueStatus::queue, QueueStatus::inFlight));
+  private Object json(String group, Set<String> topics, Map<QueueId, Backlog> queues) {
     double perSecond =
         topics.stream()
             .mapToDouble(topic -> StatsAdminHandler.perSecond(services, Kind.PULLED, topic, group))
@@ -115,7 +110,8 @@ public final class ConsumeStatsEncoder {
                     "pullOffset",
                         Math.min(
                             place.offset() + place.behind(),
-                            place.offset() + inFlight.getOrDefault(queue, 0L)))));
+                            place.offset()
+                                + queues.getOrDefault(queue, new Backlog(0, 0)).inFlight()))));
     return object("consumeTps", perSecond, "offsetTable", table);
   }
 }

@@ -1,15 +1,19 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
+import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.access.PermissionChecker;
 import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.TimeSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -52,7 +56,13 @@ final class EveryCall {
     callAll(BrokerServices.class, CheckedBroker.of(broker, caller));
     PermissionChecker permissionChecker =
         new PermissionChecker(broker.authority(), caller, Resource.cluster("c"));
-    callAll(Routes.class, new CheckedRoutes((Routes) answering(Routes.class), permissionChecker));
+    callAll(
+        BrokerAdmin.class,
+        new CheckedBrokerAdmin(
+            broker, (BrokerAdmin) answering(BrokerAdmin.class), permissionChecker));
+    ProtocolContext open =
+        new ProtocolContext(broker, (Routes) answering(Routes.class), TimeSource.system(), _ -> {});
+    callAll(Routes.class, CheckedBroker.context(open).routes().as(caller));
   }
 
   /** How many were made. */
@@ -88,7 +98,10 @@ final class EveryCall {
   private static boolean isDoor(Method method) {
     return method.getParameterCount() == 0
         && method.getReturnType().isInterface()
-        && method.getReturnType().getPackageName().startsWith("io.escrowmq.spi.protocol");
+        && method
+            .getReturnType()
+            .getPackageName()
+            .matches("io\\.escrowmq\\.(spi\\.protocol|broker).*");
   }
 
   private void call(String name, Method method, Object services) throws Exception {
@@ -127,7 +140,7 @@ final class EveryCall {
     return switch (method.getName()) {
       case "enforced" -> true;
       case "bodies" -> BodyAccess.UNRESTRICTED;
-      case "chargedTo" -> answering(BrokerServices.class);
+      case "chargedTo", "as" -> answering(BrokerServices.class);
       case "principal" -> Optional.of(samples.user());
       default ->
           isDoor(method)

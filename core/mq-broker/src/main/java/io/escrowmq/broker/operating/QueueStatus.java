@@ -1,6 +1,5 @@
-package io.escrowmq.spi.protocol.groups;
+package io.escrowmq.broker.operating;
 
-import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.Optional;
  * @param owner the id, or else the address, of the client that pulls the queue or that popped its
  *     last unacknowledged message
  */
-@Internal
 public record QueueStatus(
     QueueId queue,
     QueueBounds bounds,
@@ -33,9 +31,4 @@ public record QueueStatus(
    * @param failures the number of failed attempts; 0 for a pulling client, which retries locally
    */
   public record Blocker(long offset, int failures) {}
-
-  /** Returns a copy with another queue id. */
-  public QueueStatus withQueue(QueueId other) {
-    return new QueueStatus(other, bounds, offset, lag, inFlight, retrying, owner, blocker);
-  }
 }

@@ -1,12 +1,10 @@
-package io.escrowmq.spi.protocol.groups;
+package io.escrowmq.broker.operating;
 
-import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
 /** Reports the lag of consumer groups, and pauses groups. Blocking and thread-safe. */
-@Internal
 public interface GroupAdmin {
 
   /** Returns the status of a group. Needs no message from the archive. */

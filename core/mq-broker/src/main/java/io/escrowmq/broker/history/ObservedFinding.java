@@ -1,6 +1,4 @@
-package io.escrowmq.spi.protocol.history;
-
-import io.escrowmq.spi.storage.Internal;
+package io.escrowmq.broker.history;
 
 /**
  * A finding of the overview, as the history stores it.
@@ -13,7 +11,6 @@ import io.escrowmq.spi.storage.Internal;
  * @param text a description without data of messages; may be empty
  * @param page the console page with the details
  */
-@Internal
 public record ObservedFinding(
     String code,
     boolean urgent,

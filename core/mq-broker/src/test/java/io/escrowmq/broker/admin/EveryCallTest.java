@@ -1,4 +1,4 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

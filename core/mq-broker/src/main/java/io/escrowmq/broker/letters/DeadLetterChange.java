@@ -1,7 +1,6 @@
-package io.escrowmq.spi.protocol.letters;
+package io.escrowmq.broker.letters;
 
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
-import io.escrowmq.spi.storage.Internal;
 
 /**
  * An operator's request to resend, move or purge dead letters.
@@ -10,7 +9,6 @@ import io.escrowmq.spi.storage.Internal;
  *     and always includes dead letters that were resent
  * @param preview true to check the request and count its effect without changing anything
  */
-@Internal
 public record DeadLetterChange(Order order, Operation operation, boolean preview) {
 
   /** The operation that is applied to each dead letter. */

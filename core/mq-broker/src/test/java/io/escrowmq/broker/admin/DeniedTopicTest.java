@@ -1,4 +1,4 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,6 +122,8 @@ final class DeniedTopicTest {
           "GroupAdmin.statuses",
           "GroupAdmin.statusesOf",
           "GroupProgress.all",
+          "GroupProgress.backlogOf",
+          "GroupProgress.backlogs",
           "GroupProgress.of",
           "GroupProgress.ofTopics",
           "MessageDesk.recallable",

@@ -1,9 +1,12 @@
-package io.escrowmq.spi.protocol.groups;
+package io.escrowmq.broker.operating;
 
-import io.escrowmq.spi.storage.Internal;
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.storage.QueueId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The progress of a consumer group on one broker.
@@ -14,7 +17,6 @@ import java.util.Optional;
  * @param queues in ascending order, all read queues of the topics in which the group has an offset,
  *     and the non-empty queues of its subscriptions and its retry topic
  */
-@Internal
 public record GroupStatus(
     String group,
     Optional<Instant> pausedAt,
@@ -39,5 +41,12 @@ public record GroupStatus(
   /** Returns a copy with other queues. */
   public GroupStatus withQueues(List<QueueStatus> others) {
     return new GroupStatus(group, pausedAt, active, waitingForRetry, others);
+  }
+
+  Map<QueueId, GroupProgress.Backlog> backlog() {
+    Map<QueueId, GroupProgress.Backlog> backlog = new TreeMap<>();
+    queues.forEach(
+        it -> backlog.put(it.queue(), new GroupProgress.Backlog(it.lag(), it.inFlight())));
+    return backlog;
   }
 }

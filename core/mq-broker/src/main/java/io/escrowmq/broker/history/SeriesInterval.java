@@ -1,6 +1,4 @@
-package io.escrowmq.spi.protocol.history;
-
-import io.escrowmq.spi.storage.Internal;
+package io.escrowmq.broker.history;
 
 /**
  * The values of a series in one interval.
@@ -9,5 +7,4 @@ import io.escrowmq.spi.storage.Internal;
  * @param lengthMs 1, 5, 15 or 60 minutes
  * @param observedMs the total length of the samples, to which the counts refer
  */
-@Internal
 public record SeriesInterval(long startMs, long lengthMs, long observedMs, SeriesValues values) {}

@@ -1,13 +1,10 @@
-package io.escrowmq.spi.protocol.history;
-
-import io.escrowmq.spi.storage.Internal;
+package io.escrowmq.broker.history;
 
 /**
  * Identifies the history of a broker, a topic or a consumer group.
  *
  * @param name empty for the broker
  */
-@Internal
 public record SeriesName(Kind kind, String name) {
 
   /** The totals of the broker. */

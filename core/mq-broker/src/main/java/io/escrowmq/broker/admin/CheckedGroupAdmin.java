@@ -1,8 +1,9 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.groups.GroupAdmin;
-import io.escrowmq.spi.protocol.groups.GroupStatus;
+import io.escrowmq.spi.protocol.access.PermissionChecker;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
@@ -61,8 +62,7 @@ record CheckedGroupAdmin(
 
   @Override
   public DeletionEffect previewDeletion(String group) {
-    permissionChecker.requireGroup(group, PermissionChecker.DELETE);
-    new RetryAndDeadLetterGuard(broker, permissionChecker).requireToDelete(group);
+    permissionChecker.requireToDeleteGroup(broker, group);
     return admin.previewDeletion(group);
   }
 
@@ -70,9 +70,12 @@ record CheckedGroupAdmin(
     if (!permissionChecker.hasDeniedTopics()) {
       return status;
     }
-    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
+
     return status.withQueues(
         permissionChecker.filterAllowed(
-            status.queues(), it -> permissions.denial(it.queue().topic(), List.of())));
+            status.queues(),
+            it ->
+                permissionChecker.messageDenial(
+                    it.queue().topic(), List.of(), PermissionChecker.READ)));
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.broker.operating;
+package io.escrowmq.broker.admin;
 
 import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
-import io.escrowmq.spi.protocol.history.MetricHistory;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
@@ -29,6 +28,7 @@ import java.util.function.Supplier;
  * @param deviceDesk device sessions
  * @param auditLog the changes made by operators
  * @param flow the traffic of topics and groups
+ * @param admin the services outside the SPI, which always use the internal queue numbers
  * @param retention the report on messages deleted before they were consumed
  * @param readiness supplies {@link #isReady}
  */
@@ -47,7 +47,7 @@ public record BrokerOperations(
     QuotaAdmin quotas,
     AuditLog auditLog,
     Flow flow,
-    MetricHistory history,
+    BrokerAdmin admin,
     RetentionReport retention,
     BooleanSupplier readiness,
     long startedAtMs)

@@ -1,6 +1,5 @@
-package io.escrowmq.spi.protocol.history;
+package io.escrowmq.broker.history;
 
-import io.escrowmq.spi.storage.Internal;
 import java.util.List;
 import java.util.Map;
 
@@ -8,7 +7,6 @@ import java.util.Map;
  * A broker's metrics and findings of the last seven days. Times are in milliseconds since the
  * epoch. Blocking and thread-safe.
  */
-@Internal
 public interface MetricHistory {
 
   /**

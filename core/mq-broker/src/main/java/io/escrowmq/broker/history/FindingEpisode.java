@@ -1,6 +1,4 @@
-package io.escrowmq.spi.protocol.history;
-
-import io.escrowmq.spi.storage.Internal;
+package io.escrowmq.broker.history;
 
 /**
  * A period in which a finding was present. Times are in milliseconds since the epoch.
@@ -8,6 +6,5 @@ import io.escrowmq.spi.storage.Internal;
  * @param finding the observation with the highest count
  * @param active whether the latest inspection reported the finding
  */
-@Internal
 public record FindingEpisode(
     ObservedFinding finding, long firstSeenMs, long lastSeenMs, boolean active) {}

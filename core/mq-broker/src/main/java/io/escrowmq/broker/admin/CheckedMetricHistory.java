@@ -1,11 +1,12 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
-import io.escrowmq.spi.protocol.history.FindingEpisode;
-import io.escrowmq.spi.protocol.history.MetricHistory;
-import io.escrowmq.spi.protocol.history.ObservedFinding;
-import io.escrowmq.spi.protocol.history.SeriesInterval;
-import io.escrowmq.spi.protocol.history.SeriesName;
-import io.escrowmq.spi.protocol.history.SeriesValues;
+import io.escrowmq.broker.history.FindingEpisode;
+import io.escrowmq.broker.history.MetricHistory;
+import io.escrowmq.broker.history.ObservedFinding;
+import io.escrowmq.broker.history.SeriesInterval;
+import io.escrowmq.broker.history.SeriesName;
+import io.escrowmq.broker.history.SeriesValues;
+import io.escrowmq.spi.protocol.access.PermissionChecker;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;

@@ -1,6 +1,4 @@
-package io.escrowmq.spi.protocol.history;
-
-import io.escrowmq.spi.storage.Internal;
+package io.escrowmq.broker.history;
 
 /**
  * The values of a series over one or more samples. No value is negative.
@@ -14,7 +12,6 @@ import io.escrowmq.spi.storage.Internal;
  * @param acknowledgeP50Us the highest median acknowledgement latency in a sample; 0 if unknown
  * @param acknowledgeP99Us the same for the 99th percentile
  */
-@Internal
 public record SeriesValues(
     long in,
     long out,

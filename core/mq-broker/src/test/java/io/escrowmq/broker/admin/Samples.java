@@ -1,11 +1,11 @@
-package io.escrowmq.spi.protocol.access;
+package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
-import io.escrowmq.spi.protocol.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;

@@ -1,0 +1,39 @@
+package io.escrowmq.broker.admin;
+
+import io.escrowmq.broker.history.MetricHistory;
+import io.escrowmq.broker.letters.DeadLetterChanges;
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.access.PermissionChecker;
+
+/**
+ * The administration of a broker that no protocol needs. A new operation for operators goes here,
+ * with its permission check in {@link CheckedBrokerAdmin}. Blocking and thread-safe.
+ */
+public interface BrokerAdmin {
+
+  /** Returns the administration of a broker, with the permissions of the services' caller. */
+  static BrokerAdmin of(BrokerServices services) {
+    if (services.operations() instanceof BrokerOperations own) {
+      return own.admin();
+    }
+    return PermissionChecker.<BrokerAdmin>wrap(
+            services, (broker, checker) -> new CheckedBrokerAdmin(broker, of(broker), checker))
+        .orElseThrow(() ->
+            new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "a name server has no broker to administer",
+                "Send the request to a broker."));
+  }
+
+  /** The lag and the pauses of consumer groups. */
+  GroupAdmin groups();
+
+  /** The stored metrics and findings of the last seven days. */
+  MetricHistory history();
+
+  /** Resends, moves and purges of dead letters. */
+  DeadLetterChanges deadLetters();
+}

@@ -1,0 +1,32 @@
+package io.escrowmq.broker.admin;
+
+import io.escrowmq.broker.history.MetricHistory;
+import io.escrowmq.broker.letters.DeadLetterChanges;
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.access.PermissionChecker;
+
+/**
+ * Checks one caller's permissions on a broker's administration.
+ *
+ * @param broker the unchecked services
+ */
+record CheckedBrokerAdmin(
+    BrokerServices broker, BrokerAdmin admin, PermissionChecker permissionChecker)
+    implements BrokerAdmin {
+
+  @Override
+  public GroupAdmin groups() {
+    return new CheckedGroupAdmin(broker, admin.groups(), permissionChecker);
+  }
+
+  @Override
+  public MetricHistory history() {
+    return new CheckedMetricHistory(admin.history(), permissionChecker);
+  }
+
+  @Override
+  public DeadLetterChanges deadLetters() {
+    return new CheckedDeadLetterChanges(broker.offsets(), admin.deadLetters(), permissionChecker);
+  }
+}
