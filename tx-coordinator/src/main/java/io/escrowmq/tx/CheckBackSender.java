@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.Receipts;
@@ -47,6 +48,7 @@ final class CheckBackSender {
   private static final int ANSWERED_GENERATION_SIZE = 50_000;
 
   private final Storage storage;
+  private final TimeSource time;
   private final TransactionStateMachine stateMachine;
   private final CheckChannel channel;
   private final TransactionEventReporter events;
@@ -69,6 +71,7 @@ final class CheckBackSender {
    */
   CheckBackSender(
       Storage storage,
+      TimeSource time,
       TransactionStateMachine stateMachine,
       CheckChannel channel,
       TransactionEventReporter events,
@@ -78,6 +81,7 @@ final class CheckBackSender {
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.decider = decider;
     this.storage = storage;
+    this.time = time;
     this.stateMachine = stateMachine;
     this.channel = channel;
     this.events = events;
@@ -124,8 +128,12 @@ final class CheckBackSender {
    */
   boolean begin(long nowMs) {
     abandonTimedOut(nowMs);
-    if (correction.isPending() && !inFlight.isEmpty()) {
-      return false;
+    if (correction.isPending()) {
+      // If this run read its time before the step, every check-back would seem to be on time.
+      if (!inFlight.isEmpty() || time.nowMs() < nowMs) {
+        return false;
+      }
+      correction.startScan(nowMs);
     }
     correction.advance(nowMs);
     return true;

@@ -107,6 +107,7 @@ final class CheckScheduler implements AutoCloseable {
     this.sender =
         new CheckBackSender(
             storage,
+            time,
             stateMachine,
             channel,
             events,

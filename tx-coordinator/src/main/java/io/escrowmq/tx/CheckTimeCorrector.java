@@ -65,13 +65,14 @@ final class CheckTimeCorrector {
     return isPending() || step != null;
   }
 
+  /** Starts the pending scan. {@code nowMs} must have been read after the clock was set back. */
+  void startScan(long nowMs) {
+    step = pendingStep.getAndSet(null);
+    cursor = Optional.of(CheckScheduler.justBefore(nowMs));
+  }
+
   /** Corrects one page if a scan is in progress. Blocks until the corrections are written. */
   void advance(long nowMs) {
-    ClockStep newest = pendingStep.getAndSet(null);
-    if (newest != null) {
-      step = newest;
-      cursor = Optional.of(CheckScheduler.justBefore(nowMs));
-    }
     ClockStep current = step;
     if (current == null) {
       return;

@@ -250,6 +250,7 @@ final class CheckSchedulerTest {
     CheckBackSender checkBackSender =
         new CheckBackSender(
             scene.storage(),
+            scene.time,
             new TransactionStateMachine(
                 CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
                 Optional.empty()),
@@ -391,6 +392,22 @@ final class CheckSchedulerTest {
     assertThat(scene.producers.delivered()).hasSize(3);
     scene.pass(Duration.ofSeconds(24));
     assertThat(scene.producers.delivered()).hasSize(5);
+  }
+
+  @Test
+  void aClockStepDuringARunIsCorrectedByTheNextRun() {
+    scene.producers.join(Scene.GROUP, "sender");
+    prepare(Scene.GROUP, 1);
+    long hourMs = Duration.ofHours(1).toMillis();
+    long beforeMs = scene.time.nowMs();
+    scene.time.stepWallTo(beforeMs - hourMs);
+    scene.coordinator().onClockSetBack(new ClockStep(hourMs, beforeMs, beforeMs - hourMs));
+
+    Scene.await(scene.coordinator().runDue(beforeMs));
+    scene.runDue();
+    scene.pass(Duration.ofSeconds(6));
+
+    assertThat(scene.producers.delivered()).hasSize(1);
   }
 
   @Test
