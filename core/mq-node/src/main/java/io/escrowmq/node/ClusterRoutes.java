@@ -143,7 +143,8 @@ final class ClusterRoutes implements Routes {
 
   @Override
   public int shardCount() {
-    return settings.shards();
+    List<ShardState> known = shards();
+    return known.isEmpty() ? settings.shards() : known.size();
   }
 
   @Override

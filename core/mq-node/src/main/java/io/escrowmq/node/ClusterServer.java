@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StoreMembers;
@@ -326,6 +327,24 @@ public final class ClusterServer implements RunningServer {
    */
   public void drain(boolean wanted) {
     leaseManager.drain(wanted);
+  }
+
+  /**
+   * Adds shards until the store has the given number, and returns the former number. No existing
+   * topic uses a new shard, so no key moves. Blocks.
+   */
+  public int grow(int shards) {
+    int before = store.leases().shards().size();
+    if (shards < before || shards > ClusterSettings.MAX_SHARDS) {
+      throw StorageException.refused(
+          "the cluster has %s shards, and cannot have %s".formatted(before, shards),
+          "Name the total number, at most %s. Shards cannot be removed."
+              .formatted(ClusterSettings.MAX_SHARDS));
+    }
+    if (shards > before) {
+      store.leases().grow(shards);
+    }
+    return before;
   }
 
   /** Whether this server is set to be drained. */

@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * The settings of a server that shares a store with other servers.
  *
- * @param shards the number of shards, at least 1; clients see one broker per shard
+ * @param shards the minimum number of shards, at least 1; the store can have more
  * @param serverName the name of this process; must be unique, even across restarts
  * @param lease how long an unresponsive server keeps its shards
  * @param nameServerOptions the options of the name server listener, by protocol id
@@ -18,8 +18,10 @@ public record ClusterSettings(
     ShardNodeSettings nodes,
     Map<String, Map<String, String>> nameServerOptions) {
 
+  public static final int MAX_SHARDS = 1024;
+
   public ClusterSettings {
-    if (shards < 1 || shards > 1024) {
+    if (shards < 1 || shards > MAX_SHARDS) {
       throw new IllegalArgumentException("shards must be 1 to 1024: " + shards);
     }
     if (lease.compareTo(Duration.ofSeconds(1)) < 0) {

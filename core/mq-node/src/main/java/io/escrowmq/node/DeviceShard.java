@@ -32,7 +32,7 @@ record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings sett
 
   @Override
   public boolean hasOtherBrokers() {
-    return settings.shards() > 1;
+    return routes.shardCount() > 1;
   }
 
   @Override

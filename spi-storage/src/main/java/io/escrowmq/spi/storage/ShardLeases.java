@@ -36,6 +36,20 @@ public interface ShardLeases {
   void release(ShardLease lease);
 
   /**
+   * Adds free shards until the store has the given number, while its servers run. Adds none unless
+   * all of them can be opened. Does nothing if the store has at least that many.
+   *
+   * @throws StorageException.Unavailable of the kind {@code USER} if an operator must prepare the
+   *     shards, or if the engine cannot grow while it runs
+   */
+  default void grow(int shards) {
+    throw StorageException.refused(
+        "this storage engine cannot add shards while its servers run",
+        "Stop all servers, set escrowmq.cluster.shards=%s on each, and start them again."
+            .formatted(shards));
+  }
+
+  /**
    * A lease that permits opening a shard.
    *
    * @param epoch increases with every acquisition of the shard and never repeats

@@ -56,7 +56,9 @@ final class IgniteLeases implements ShardLeases {
     this.observer = observer;
   }
 
-  void createMissing(int shards) {
+  /** A shard needs only its lease, because all shards share the tables. */
+  @Override
+  public void grow(int shards) {
     for (int shard = 0; shard < shards; shard++) {
       Tuple free = LeaseRow.free(shard, 0).toTuple(reader.store());
       boolean _ = IgniteFailures.await(() -> connection.view(MQ_LEASE).insertAsync(null, free));

@@ -22,7 +22,6 @@ final class IgniteSharedStore implements SharedStore {
   private final IgniteOptions options;
   private final StorageSettings settings;
   private final TimeSource time;
-  private final int shards;
   private final ShardObserver observer;
   private final IgniteServerRegister register;
   private final IgniteLeases leases;
@@ -38,7 +37,6 @@ final class IgniteSharedStore implements SharedStore {
     this.options = options;
     this.settings = settings;
     this.time = time;
-    this.shards = shards;
     StoreReader shared = new StoreReader(cluster.connection(), options.store());
     if (shared.get(MQ_STORE).isPresent()) {
       throw StorageException.refused(
@@ -51,8 +49,8 @@ final class IgniteSharedStore implements SharedStore {
     this.register = new IgniteServerRegister(cluster.connection(), shared, time);
     this.leases = new IgniteLeases(cluster.connection(), shared, register, observer);
     ShardCountCheck.check(
-        leases.shards().size(), shard -> reader(shard).get(MQ_STORE).isPresent(), shards, register);
-    leases.createMissing(shards);
+        leases.shards().size(), shard -> reader(shard).get(MQ_STORE).isPresent(), shards);
+    leases.grow(shards);
   }
 
   @Override
@@ -71,7 +69,12 @@ final class IgniteSharedStore implements SharedStore {
         new IgniteEngine.Claim(
             _ -> {}, () -> leases.requireLatest(lease), observer.last(lease.shard()));
     return new IgniteStorage(
-        new IgniteEngine(cluster, options.forShard(lease.shard(), shards), settings, time, claim),
+        new IgniteEngine(
+            cluster,
+            options.forShard(lease.shard(), leases.shards().size()),
+            settings,
+            time,
+            claim),
         time,
         () -> {});
   }
@@ -82,7 +85,7 @@ final class IgniteSharedStore implements SharedStore {
   }
 
   private StoreReader reader(int shard) {
-    return new StoreReader(cluster.connection(), options.forShard(shard, shards).store());
+    return new StoreReader(cluster.connection(), options.forShard(shard, 1).store());
   }
 
   @Override

@@ -26,6 +26,11 @@ import org.junit.jupiter.api.Test;
 class IgniteSharedStoreIT extends SharedStoreContract {
 
   @Override
+  protected final boolean growsOnline() {
+    return true;
+  }
+
+  @Override
   protected StorageProvider provider() {
     return new IgniteStorageProvider();
   }

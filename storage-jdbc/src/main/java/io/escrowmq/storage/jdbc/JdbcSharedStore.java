@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.database.store.ShardCountCheck;
 import io.escrowmq.database.store.history.ShardObserver;
 import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.ServerRegister;
@@ -19,7 +18,6 @@ import io.escrowmq.storage.jdbc.database.PoolerCheck;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
-import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
@@ -95,7 +93,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
    */
   static JdbcSharedStore connect(StorageSettings settings, StorageContext context, int shards) {
     PreparedBatch.requireKnown(settings.durability());
-    JdbcOptions options = JdbcOptions.of(settings.options(), Math.max(1, shards));
+    JdbcOptions options = JdbcOptions.of(settings.options());
     ConnectionFactory connectionFactory = new ConnectionFactory(options);
     if (connectionFactory.embedded()) {
       throw new IllegalArgumentException(
@@ -109,14 +107,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
       connectionFactory.dialect().requireSupported(handle);
-      Optional<SessionLocks> locks = connectionFactory.dialect().locks();
-      if (locks.isPresent()) {
-        acquireSetupLock(handle, locks.get(), context.time());
-      }
+      acquireSetupLock(handle, connectionFactory, context.time());
       new SchemaManager(connectionFactory, SchemaManager.CLUSTER).prepare(handle);
       JdbcSharedStore store = new JdbcSharedStore(settings, context, connectionFactory, schema);
       try {
-        store.prepare(handle, shards);
+        new ShardCreator(connectionFactory, handle, schema).grow(store.shardCount(), shards);
       } catch (SQLException | RuntimeException e) {
         store.close();
         throw e;
@@ -132,10 +127,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
    * time. Creating the migration history fails if another session creates it concurrently. The lock
    * is released with the connection.
    */
-  private static void acquireSetupLock(Handle handle, SessionLocks locks, TimeSource time)
-      throws SQLException {
+  private static void acquireSetupLock(
+      Handle handle, ConnectionFactory connectionFactory, TimeSource time) throws SQLException {
     long beganNs = time.nanos();
-    while (!locks.tryLockSetup(handle)) {
+    Optional<SessionLocks> locks = connectionFactory.dialect().locks();
+    while (locks.isPresent() && !locks.get().tryLockSetup(handle)) {
       if (time.nanos() - beganNs > SETUP_LOCK_TIMEOUT_NS) {
         throw new SQLException(
             "another server has held the setup lock for more than a minute", "55P03");
@@ -144,50 +140,13 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  private void prepare(Handle handle, int shards) throws SQLException {
-    int known = shards().size();
-    ShardLayoutCheck layout = new ShardLayoutCheck(connectionFactory, handle);
-    ShardCountCheck.check(known, shard -> layout.shardHasData(schema, shard), shards, this);
-    if (known == 0) {
-      layout.requireNoHiddenStore(schema);
-    }
-    for (int shard = 0; shard < shards; shard++) {
-      String name = SchemaNames.ofShard(schema, shard);
-      if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
-        createSchema(handle, name);
-      }
-      if (shard >= known) {
-        createIfAbsent(
-            handle,
-            "insert into mq_lease (shard, schema_name, server, epoch, address, until_ms)"
-                + " values (?, ?, '', 0, '', 0)",
-            shard,
-            name);
-      }
-    }
-  }
-
-  private void createSchema(Handle handle, String name) throws SQLException {
-    try {
-      createIfAbsent(handle, "create schema if not exists " + connectionFactory.quoted(name));
-    } catch (SQLException e) {
-      connectionFactory.throwIfSchemaIsDenied(name, e);
-      throw e;
-    }
-  }
-
-  /**
-   * Executes a statement that creates something, and ignores the duplicate if another server
-   * created it concurrently.
-   */
-  private static void createIfAbsent(Handle handle, String statement, Object... values)
-      throws SQLException {
-    try {
-      int _ = SerializationRetrier.withRetries(() -> handle.execute(statement, values));
-    } catch (SQLException e) {
-      if (!SqlFailure.isDuplicate(e)) {
-        throw e;
-      }
+  @Override
+  public void grow(int shards) {
+    try (Handle handle = connectionFactory.open("schema")) {
+      acquireSetupLock(handle, connectionFactory, context.time());
+      new ShardCreator(connectionFactory, handle, schema).grow(shardCount(), shards);
+    } catch (SQLException | JdbiException e) {
+      throw SqlFailure.unavailable("the shards cannot be added", e);
     }
   }
 
@@ -335,7 +294,15 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   public Storage open(ShardLease lease) {
     LeasedShard shard = new LeasedShard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
     return JdbcStorage.open(
-        settings, context, connectionFactory.forShard(shard), observer.last(lease.shard()));
+        settings,
+        context,
+        connectionFactory.forShard(shard, shardCount()),
+        observer.last(lease.shard()));
+  }
+
+  private int shardCount() {
+    return shared.read(
+        handle -> handle.select("select count(*) from mq_lease").mapTo(int.class).one());
   }
 
   /** For tests, which must know that a commit has been observed. */

@@ -102,31 +102,19 @@ final class RaftCluster implements SharedStore {
    * elections. Throws if an option is invalid, the port is in use, or other members contradict
    * these settings.
    */
-  static RaftCluster open(StorageSettings settings, StorageContext context, int shards) {
-    if (Files.exists(directory(settings, shards))) {
-      throw StorageException.refused(
-          "escrowmq.cluster.shards is " + shards + ", but this server's store has more shards",
-          "Restore the previous value: the number of shards may grow, but never shrink.");
+  static RaftCluster open(StorageSettings settings, StorageContext context, int minShards) {
+    int shards = minShards;
+    while (Files.exists(directory(settings, shards))) {
+      shards++;
     }
     RaftOptions options = RaftOptions.of(settings.options(), settings.retention());
     StandbyFile standbyFile = new StandbyFile(settings.directory());
     standbyFile.checkStart(options.standby(), Files.exists(directory(settings, 0)));
     options.members().forEach(member -> standbyFile.requireNotFormer(member.toString()));
     RaftCluster cluster = new RaftCluster(options, settings, context, shards);
-    boolean open = false;
-    try {
-      cluster.transport.listen(cluster::handle);
-      new PeerSettingsCheck(cluster.transport, cluster.list, cluster.memberHeartbeats::own)
-          .check(cluster.memberHeartbeats::recordState);
-      cluster.requireListedRole();
-      if (options.standby()) {
-        standbyFile.markStandby(shards);
-      }
-      open = true;
-    } finally {
-      if (!open) {
-        cluster.transport.close();
-      }
+    int agreed = cluster.listen(standbyFile);
+    if (agreed > shards) {
+      return open(settings, context, agreed);
     }
     cluster.memberHeartbeats.start();
     if (!Files.exists(directory(settings, 0))) {
@@ -135,6 +123,33 @@ final class RaftCluster implements SharedStore {
     cluster.configured.compare();
     cluster.groups.forEach(ShardGroup::start);
     return cluster;
+  }
+
+  /**
+   * Opens the port, and returns the cluster's number of shards. Closes the port again if that is
+   * not this member's number.
+   */
+  private int listen(StandbyFile standbyFile) {
+    boolean open = false;
+    try {
+      transport.listen(this::handle);
+      int shards =
+          new PeerSettingsCheck(transport, list, memberHeartbeats::own)
+              .check(memberHeartbeats::recordState);
+      if (shards > groups.size()) {
+        return shards;
+      }
+      requireListedRole();
+      if (options.standby()) {
+        standbyFile.markStandby(groups.size());
+      }
+      open = true;
+      return groups.size();
+    } finally {
+      if (!open) {
+        transport.close();
+      }
+    }
   }
 
   /**

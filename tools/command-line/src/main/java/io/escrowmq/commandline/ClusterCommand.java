@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
     subcommands = {
       ClusterStatusCommand.class,
       ClusterDrainCommand.class,
+      ClusterGrowCommand.class,
       ClusterMemberCommand.class,
       ClusterPromoteCommand.class
     })

@@ -3,10 +3,13 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
+import io.escrowmq.node.ClusterSettings;
+import io.escrowmq.storage.jdbc.ShardGrants;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,10 +50,25 @@ final class StorageCommand extends ParentCommand {
     private int shards;
 
     @Option(
+        names = "--add-shard",
+        paramLabel = "NUMBER",
+        description =
+            "Prints only one further shard, for 'cluster grow'. Shards count from 0, so the fourth is 3.")
+    private @Nullable Integer addedShard;
+
+    @Option(
+        names = "--grant-to",
+        paramLabel = "ROLE",
+        description =
+            "With --add-shard: also prints the grants for the servers' role; on MySQL and MariaDB, USER or USER@HOST.")
+    private @Nullable String role;
+
+    @Option(
         names = "--schema",
         paramLabel = "NAME",
         defaultValue = "escrowmq",
-        description = "With --shards: the schema named in the URL (${DEFAULT-VALUE}).")
+        description =
+            "With --shards or --add-shard: the schema named in the URL (${DEFAULT-VALUE}).")
     private String schema = "escrowmq";
 
     @Override
@@ -63,10 +81,31 @@ final class StorageCommand extends ParentCommand {
                   + "; supported vendors: "
                   + SchemaManager.vendors());
         }
+        if (addedShard != null) {
+          return shardScript(addedShard);
+        }
+        if (role != null) {
+          throw new IllegalArgumentException("--grant-to needs --add-shard");
+        }
         return shards > 0
             ? SchemaManager.sharedScript(vendor, schema, shards)
             : SchemaManager.script(vendor);
       });
+    }
+
+    private String shardScript(int shard) {
+      if (shards > 0) {
+        throw new IllegalArgumentException(
+            "use --shards for a new installation or --add-shard for an existing one, not both");
+      }
+      if (shard < 0 || shard >= ClusterSettings.MAX_SHARDS) {
+        throw new IllegalArgumentException(
+            "--add-shard must be 0 to " + (ClusterSettings.MAX_SHARDS - 1));
+      }
+      return SchemaManager.shardScript(vendor, schema, shard)
+          + (role == null
+              ? "-- The servers' role also needs the grants that --grant-to ROLE prints.\n"
+              : ShardGrants.script(vendor, schema, shard, role));
     }
   }
 

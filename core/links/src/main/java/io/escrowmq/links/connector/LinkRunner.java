@@ -25,9 +25,13 @@ import java.util.stream.Stream;
  */
 public final class LinkRunner implements ConnectorState {
 
+  /** How often a cluster is asked for added shards. */
+  private static final long DISCOVERY_INTERVAL_MS = 60_000;
+
   private final LinkContext link;
   private final String ownBroker;
   private final Map<String, BrokerChannel> channels = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, LinkEndpoint> remotes = new ConcurrentSkipListMap<>();
   private final List<TransferLoop> outboundLoops = new CopyOnWriteArrayList<>();
   private final List<TransferLoop> inboundLoops = new CopyOnWriteArrayList<>();
   private volatile String discoveryError = "";
@@ -81,10 +85,15 @@ public final class LinkRunner implements ConnectorState {
     RetryBackoff backoff = new RetryBackoff();
     for (int attempt = 0; link.threads().isOpen(); attempt++) {
       try {
-        start(SiteDirectory.query(link, attempt), local);
+        SiteDirectory directory = SiteDirectory.query(link, attempt);
+        start(directory, local);
         discoveryRefused = false;
         discoveryError = "";
-        return;
+        if (directory.connection() != null) {
+          return;
+        }
+        backoff.reset();
+        link.threads().pause(DISCOVERY_INTERVAL_MS);
       } catch (RuntimeException e) {
         discoveryError = link.threads().report(e, discoveryError);
         discoveryRefused = BrokerChannel.isRefusal(e);
@@ -93,16 +102,18 @@ public final class LinkRunner implements ConnectorState {
     }
   }
 
+  /** Starts the channels and loops of the brokers that have none. */
   private void start(SiteDirectory directory, LinkEndpoint local) {
-    directory
-        .brokers()
-        .keySet()
-        .forEach(broker ->
-            channels.put(broker, new BrokerChannel(link, broker, directory.connection())));
-    SortedMap<String, LinkEndpoint> remotes = new TreeMap<>();
-    channels.forEach((broker, channel) -> remotes.put(broker, new RemoteEndpoint(channel)));
+    SortedMap<String, BrokerChannel> added = new TreeMap<>();
+    directory.brokers().keySet().stream()
+        .filter(broker -> !channels.containsKey(broker))
+        .forEach(
+            broker -> added.put(broker, new BrokerChannel(link, broker, directory.connection())));
+    channels.putAll(added);
+    // Running loops must know a broker before that broker is assigned a source queue.
+    added.forEach((broker, channel) -> remotes.put(broker, new RemoteEndpoint(channel)));
     LinkSettings settings = link.settings();
-    channels.forEach((broker, channel) -> {
+    added.forEach((broker, channel) -> {
       link.threads().start("channel", channel::run);
       startLoop(
           outboundLoops,

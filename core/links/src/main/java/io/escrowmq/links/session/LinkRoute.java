@@ -37,7 +37,9 @@ public record LinkRoute(
 
   /** Returns this route with another endpoint for its receiving broker. */
   public LinkRoute withReceiver(LinkEndpoint endpoint) {
-    SortedMap<String, LinkEndpoint> all = new TreeMap<>(receivers);
+    SortedMap<String, LinkEndpoint> all = new TreeMap<>();
+    // The copy constructor fails if a broker is added concurrently.
+    receivers.forEach(all::put);
     all.put(receiverBroker, endpoint);
     return new LinkRoute(sourceSite, sourceBroker, source, all, receiverBroker, topics);
   }

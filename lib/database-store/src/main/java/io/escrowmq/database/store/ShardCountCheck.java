@@ -1,49 +1,28 @@
 package io.escrowmq.database.store;
 
-import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.function.IntPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Compares the configured number of shards with that of a shared database. */
 public final class ShardCountCheck {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShardCountCheck.class);
-
   private ShardCountCheck() {}
 
   /**
-   * Checks the configured number of shards. Shards are never removed, so a number below the
-   * database's shard count is refused as a mistake.
+   * Refuses a number of shards that would hide data. A number below that of the leases is accepted,
+   * because a store keeps the shards that were added while its servers ran.
    *
    * @param isStored whether a shard without a lease has data, as a copied or restored shard does
    */
-  public static void check(
-      int leases, IntPredicate isStored, int configured, ServerRegister register) {
-    int known = countShards(leases, isStored, configured);
-    String others =
-        String.join(
-            ", ", register.servers().stream().map(ServerRegister.ServerState::name).toList());
-    if (known > configured) {
+  public static void check(int leases, IntPredicate isStored, int configured) {
+    int stored = countShards(leases, isStored, configured);
+    if (stored > Math.max(leases, configured)) {
       throw StorageException.refused(
-          "escrowmq.cluster.shards is %s on this server, and the store has %s%s"
-              .formatted(
-                  configured,
-                  known,
-                  others.isEmpty() ? "" : ", as configured on its servers: " + others),
+          "escrowmq.cluster.shards is %s on this server, and the store has %s"
+              .formatted(configured, stored),
           "Set escrowmq.cluster.shards="
-              + known
+              + stored
               + ". The number of shards can be increased, but never reduced.");
-    }
-    if (known > 0 && known < configured) {
-      LOG.warn(
-          "the store has {} shards from now on, and had {}. Set escrowmq.cluster.shards={} on its"
-              + " other servers too: {}",
-          configured,
-          known,
-          configured,
-          others.isEmpty() ? "none is running" : others);
     }
   }
 

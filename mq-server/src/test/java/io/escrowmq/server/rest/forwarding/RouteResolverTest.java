@@ -35,6 +35,7 @@ final class RouteResolverTest {
           "DELETE /api/v1/cluster/drain THIS_SERVER",
           "GET /api/v1/cluster/members THIS_SERVER",
           "POST /api/v1/cluster/members FIRST_BROKER",
+          "PUT /api/v1/cluster/shards FIRST_BROKER",
           "DELETE /api/v1/cluster/members/{member} FIRST_BROKER",
           "GET /api/v1/devices FIRST_BROKER",
           "GET /api/v1/devices/session FIRST_BROKER",

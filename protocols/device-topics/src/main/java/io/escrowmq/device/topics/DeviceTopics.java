@@ -17,7 +17,6 @@ import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
-import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Registration;
@@ -66,9 +65,7 @@ public final class DeviceTopics implements AutoCloseable {
     DeviceServices services = place.here().orElseThrow();
     this.sessionContext = SessionContext.of(services, time, protocol, settings);
     this.sessionEventLoop = new SessionEventLoop(sessionContext);
-    this.subscriptionValidator =
-        new SubscriptionValidator(
-            sessionContext, place.cluster().filter(DeviceCluster::hasOtherBrokers));
+    this.subscriptionValidator = new SubscriptionValidator(sessionContext, place.cluster());
     this.adminRegistration =
         settings.maxStoredPerUser() > 0
             ? services.show(new SessionAdminView(sessionContext, sessionEventLoop))

@@ -21,9 +21,14 @@ import java.util.stream.IntStream;
  * Validates a client's filters before they reach the session event loop, and starts the groups of
  * shared subscriptions. Thread-safe.
  *
- * @param others present if the cluster has other brokers
+ * @param deviceCluster absent on a single server
  */
-record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceCluster> others) {
+record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceCluster> deviceCluster) {
+
+  /** Returns the cluster if it has other brokers, which can be added at any time. */
+  private Optional<DeviceCluster> others() {
+    return deviceCluster.filter(DeviceCluster::hasOtherBrokers);
+  }
 
   /**
    * Returns for each request the reason for its rejection, if any. Never blocks.
@@ -41,7 +46,7 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
             requests.stream()
                 .map(it -> refusalOf(() -> check(clientIdentity, it.filter())))
                 .toList();
-    if (others.isEmpty() && requests.stream().noneMatch(it -> it.filter().isShared())) {
+    if (others().isEmpty() && requests.stream().noneMatch(it -> it.filter().isShared())) {
       return CompletableFuture.supplyAsync(checks, Runnable::run);
     }
     return CompletableFuture.supplyAsync(checks, sessionContext.blocking())
@@ -72,7 +77,7 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
   private void check(ClientIdentity clientIdentity, TopicFilter filter) {
     filter.check();
     requirePermission(clientIdentity.caller(), filter);
-    others.ifPresent(cluster -> requireSingleBroker(cluster, filter.paths()));
+    others().ifPresent(cluster -> requireSingleBroker(cluster, filter.paths()));
     if (filter.isShared()) {
       sessionContext.services().groups().requireUsable(filter.group());
     }
@@ -82,7 +87,7 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
    * Creates the topic and starts the consumer group of an accepted filter, where needed. Blocks.
    */
   private void prepare(TopicFilter filter) {
-    if (others.isPresent()) {
+    if (others().isPresent()) {
       // Creates the topic on this broker, because the first producer could otherwise create it on a
       // broker from which devices do not read.
       sessionContext.services().log().createIfAllowed(DevicePaths.topicOf(filter.paths()));
@@ -129,9 +134,10 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
 
   /** Reports topics that appeared on other brokers after devices had subscribed. Blocks. */
   void watch(List<String> topics) {
-    others.ifPresent(cluster ->
-        topics.stream()
-            .filter(cluster::isElsewhere)
-            .forEach(sessionContext.deviceProblemTracker()::recordSplitTopic));
+    others()
+        .ifPresent(cluster ->
+            topics.stream()
+                .filter(cluster::isElsewhere)
+                .forEach(sessionContext.deviceProblemTracker()::recordSplitTopic));
   }
 }

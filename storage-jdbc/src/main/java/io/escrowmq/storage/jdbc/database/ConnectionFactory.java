@@ -57,9 +57,9 @@ public final class ConnectionFactory {
     this.shard = shard;
   }
 
-  /** Returns a factory for a shard of the same database. */
-  public ConnectionFactory forShard(LeasedShard part) {
-    return new ConnectionFactory(options, primary, Optional.of(part));
+  /** Returns a factory for one of the given number of shards in the same database. */
+  public ConnectionFactory forShard(LeasedShard part, int shards) {
+    return new ConnectionFactory(options.forOneOf(shards), primary, Optional.of(part));
   }
 
   public JdbcOptions options() {

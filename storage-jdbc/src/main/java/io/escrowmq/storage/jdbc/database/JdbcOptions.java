@@ -133,14 +133,6 @@ public record JdbcOptions(
    * @throws IllegalArgumentException if a key is unknown, a value is invalid, or the URL is missing
    */
   public static JdbcOptions of(Map<String, String> options) {
-    return of(options, 1);
-  }
-
-  /**
-   * Parses the options of one of several stores in a process. The configured size of the tail cache
-   * is divided equally among the stores.
-   */
-  public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
     JdbcUrl url = url(reader);
     JdbcOptions read =
@@ -158,10 +150,30 @@ public record JdbcOptions(
             reader.number(OWN_TIMEOUT, 10_000, 0, 3_600_000),
             reader.number(IN_DOUBT_TIMEOUT, 15_000, 0, 3_600_000),
             reader.number(WRITE_DEADLINE, 100, 600_000),
-            reader.number(TAIL_CACHE, 0, 1L << 40) / stores,
+            reader.number(TAIL_CACHE, 0, 1L << 40),
             reader.number(BUCKET, 64 * 1024, 1L << 50));
     reader.check();
     return read;
+  }
+
+  /** Returns the options of one of several shards, which divide the tail cache equally. */
+  JdbcOptions forOneOf(int shards) {
+    return new JdbcOptions(
+        url,
+        username,
+        password,
+        schema,
+        plain,
+        readerConnections,
+        groupRows,
+        groupBytes,
+        pendingBytes,
+        retentionIntervalMs,
+        ownTimeoutMs,
+        inDoubtTimeoutMs,
+        writeDeadlineMs,
+        tailCacheBytes / Math.max(1, shards),
+        bucketBytes);
   }
 
   private static JdbcUrl url(OptionReader reader) {

@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.jdbi.v3.core.Handle;
@@ -78,19 +79,25 @@ public final class SchemaManager {
    * @throws IllegalArgumentException if servers cannot share a database of this vendor
    */
   public static String sharedScript(String vendor, String schema, int shards) {
-    String store = script(vendor);
+    String stores =
+        IntStream.range(0, shards)
+            .mapToObj(shard -> shardScript(vendor, schema, shard))
+            .collect(Collectors.joining());
+    return enter(vendor, schema) + part(CLUSTER, vendor) + stores;
+  }
+
+  /** Returns the part of {@link #sharedScript} that creates one shard's schema and tables. */
+  public static String shardScript(String vendor, String schema, int shard) {
+    return enter(vendor, SchemaNames.ofShard(schema, shard)) + script(vendor);
+  }
+
+  private static String enter(String vendor, String schema) {
     if (vendor.equals("h2")) {
       throw new IllegalArgumentException("servers cannot share H2; do not specify shards");
     }
-    UnaryOperator<String> enter =
-        vendor.equals("mariadb") || vendor.equals(MySqlDialect.VENDOR)
-            ? SchemaManager::inDatabase
-            : SchemaManager::inSchema;
-    StringBuilder script = new StringBuilder(enter.apply(schema)).append(part(CLUSTER, vendor));
-    for (int shard = 0; shard < shards; shard++) {
-      script.append(enter.apply(SchemaNames.ofShard(schema, shard))).append(store);
-    }
-    return script.toString();
+    return vendor.equals("mariadb") || vendor.equals(MySqlDialect.VENDOR)
+        ? inDatabase(schema)
+        : inSchema(schema);
   }
 
   private static String inSchema(String schema) {
@@ -136,6 +143,10 @@ public final class SchemaManager {
               : "the tables have version " + found + ", this server needs " + VERSION,
           "Have an administrator run the script that './mq storage ddl --vendor "
               + connectionFactory.dialect().vendor()
+              + connectionFactory
+                  .shard()
+                  .map(it -> " --schema " + it.cluster() + " --add-shard " + it.lease().shard())
+                  .orElse("")
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
     createOrUpgrade(handle, found);

@@ -35,9 +35,18 @@ public record PeerSettingsCheck(
   /**
    * Queries all members before this member participates. Throws if one of them contradicts this
    * server's settings.
+   *
+   * @return the cluster's number of shards. If all running members have more than this one, nothing
+   *     else was checked, and the caller begins again with their number
    */
-  public void check(Consumer<MemberState> heard) {
-    for (PeerResponse peerResponse : queryMembers()) {
+  public int check(Consumer<MemberState> heard) {
+    List<PeerResponse> responses = queryMembers();
+    int here = own.get().shards().size();
+    int there = responses.stream().mapToInt(it -> it.state().shards().size()).min().orElse(here);
+    if (there > here) {
+      return there;
+    }
+    for (PeerResponse peerResponse : responses) {
       Optional<Warning> wrong =
           duplicateAddress(peerResponse).or(() -> difference(own.get(), peerResponse.state()));
       if (wrong.isPresent()) {
@@ -45,6 +54,7 @@ public record PeerSettingsCheck(
       }
       heard.accept(peerResponse.state());
     }
+    return here;
   }
 
   private List<PeerResponse> queryMembers() {

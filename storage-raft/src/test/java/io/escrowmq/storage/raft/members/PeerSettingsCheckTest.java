@@ -63,6 +63,12 @@ final class PeerSettingsCheckTest {
   }
 
   @Test
+  void aServerWithTheFormerSettingLearnsTheNumberOfShards() {
+    answer = state(other, members, 4);
+    assertThat(check()).isEqualTo(4);
+  }
+
+  @Test
   void otherMembersAreNamed() {
     answer = state(other, List.of(self, other, new Endpoint("127.0.0.1", 1)), 3);
     assertThatThrownBy(this::check)
@@ -77,8 +83,8 @@ final class PeerSettingsCheckTest {
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 
-  private void check() {
-    new PeerSettingsCheck(here, new MemberList(members), () -> state(self, members, 3))
+  private int check() {
+    return new PeerSettingsCheck(here, new MemberList(members), () -> state(self, members, 3))
         .check(_ -> {});
   }
 

@@ -23,6 +23,11 @@ abstract class JdbcSharedStoreContract extends SharedStoreContract {
   abstract void runScript();
 
   @Override
+  protected final boolean growsOnline() {
+    return true;
+  }
+
+  @Override
   protected final StorageProvider provider() {
     return new JdbcStorageProvider();
   }
@@ -45,6 +50,9 @@ abstract class JdbcSharedStoreContract extends SharedStoreContract {
     try (SharedStore store = share(Map.of("schema", "validate"));
         Storage storage = store.open(store.leases().acquire(1, "a", LONG).orElseThrow())) {
       assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
+      assertThatThrownBy(() -> store.leases().grow(3))
+          .isInstanceOfSatisfying(
+              StorageException.class, e -> assertThat(e.remedy()).contains("--add-shard 2"));
     }
   }
 

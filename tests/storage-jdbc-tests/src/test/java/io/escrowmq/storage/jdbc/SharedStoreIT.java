@@ -142,6 +142,49 @@ class SharedStoreIT extends JdbcSharedStoreContract {
   }
 
   @Test
+  void noShardIsAddedUntilAllHaveTheirTablesAndGrants() {
+    runScript();
+    PostgresServer.execute(
+        url(),
+        """
+        create role %1$s login;
+        grant usage on schema %1$s to %1$s;
+        grant select, insert, update, delete on all tables in schema %1$s to %1$s;
+        """
+                .formatted(schema())
+            + grants(0)
+            + grants(1));
+    Map<String, String> restricted =
+        Map.of("url", url().replace("user=postgres", "user=" + schema()), "schema", "validate");
+    try (SharedStore running = shareWith(restricted, 1)) {
+      assertThatThrownBy(() -> shareWith(restricted, 3).close())
+          .hasMessageContainingAll("shard 2", "does not exist");
+      PostgresServer.execute(url(), SchemaManager.shardScript("postgresql", schema(), 2));
+      assertThatThrownBy(() -> running.leases().grow(3))
+          .hasMessageContaining("permission denied for schema");
+      for (String privilege : List.of("select", "insert", "update", "delete")) {
+        PostgresServer.execute(
+            url(),
+            grants(2) + "revoke %1$s on %2$s_2.mq_hold from %2$s".formatted(privilege, schema()));
+        assertThatThrownBy(() -> running.leases().grow(3))
+            .hasMessageContaining("permission denied for table mq_hold");
+      }
+      assertThat(running.leases().shards()).hasSize(1);
+      shareWith(restricted, 1).close();
+
+      PostgresServer.execute(url(), grants(2));
+      shareWith(restricted, 3).close();
+      try (Storage added = running.open(running.leases().acquire(2, "a", LONG).orElseThrow())) {
+        assertThat(append(added, "m0").join().outcome(0).queueOffset()).isZero();
+      }
+    }
+  }
+
+  private String grants(int shard) {
+    return ShardGrants.script("postgresql", schema(), shard, schema());
+  }
+
+  @Test
   void anEmbeddedDatabaseCannotBeShared() {
     assertThatThrownBy(() ->
             new JdbcStorageProvider()

@@ -2,6 +2,8 @@ package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -160,12 +162,35 @@ public abstract class SharedStoreContract {
 
   @Test
   void aServerWithFewerShardsIsRefusedAndNamesTheOthers() {
+    assumeFalse(growsOnline(), "the store determines the number of shards");
     try (SharedStore two = share()) {
       two.register().announce(new ServerState("a.bank/1", "a.bank:9876", "", true), LONG);
       assertThatThrownBy(() -> provider().share(settings(options(1)), StorageContext.system(), 1))
           .isInstanceOf(StorageException.Unavailable.class)
           .hasMessageContainingAll("is 1 on this server", "has 2", "a.bank/1");
     }
+  }
+
+  @Test
+  void anAddedShardIsKnownToRunningServersAndToThoseWithTheFormerSetting() {
+    assumeTrue(growsOnline(), "the engine cannot add shards while it runs");
+    try (SharedStore one = share();
+        SharedStore two = share()) {
+      one.leases().grow(3);
+      two.leases().grow(3);
+      two.leases().grow(2);
+
+      assertThat(two.leases().shards()).extracting(ShardState::shard).containsExactly(0, 1, 2);
+    }
+    try (SharedStore restarted = share();
+        Storage added = restarted.open(restarted.leases().acquire(2, "a", LONG).orElseThrow())) {
+      assertThat(append(added, "m0").join().outcome(0).queueOffset()).isZero();
+    }
+  }
+
+  /** Whether the engine implements {@link io.escrowmq.spi.storage.ShardLeases#grow}. */
+  protected boolean growsOnline() {
+    return false;
   }
 
   protected final SharedStore share() {

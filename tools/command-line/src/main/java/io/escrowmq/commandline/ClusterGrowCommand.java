@@ -1,0 +1,73 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.OperationPoller;
+import io.escrowmq.commandline.text.JsonText;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** {@code mq cluster grow}: adds shards to a running cluster. */
+@Command(
+    name = "grow",
+    description =
+        "Adds shards, and waits until they are served. Adds none if tables or grants are missing. New"
+            + " topics use the new shards; existing topics keep their queues until you resize them. Shards cannot be removed.")
+final class ClusterGrowCommand implements Callable<Integer> {
+
+  @Mixin private AdminApiClient api = new AdminApiClient();
+
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      required = true,
+      description = "The total number of shards, including the existing ones.")
+  private int shards;
+
+  @Override
+  public Integer call() {
+    JsonNode result = api.send("PUT", "/api/v1/cluster/shards", Map.of("shards", shards));
+    JsonNode status =
+        OperationPoller.until(
+            this::allServed, api.get(ClusterStatusCommand.PATH), api, ClusterStatusCommand.PATH);
+    api.print(result, out -> printResult(result.path("addedBrokers"), status, out));
+    return allServed(status) ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private boolean allServed(JsonNode status) {
+    return status
+            .path("shards")
+            .valueStream()
+            .filter(shard -> !shard.path("address").asString().isEmpty())
+            .count()
+        >= shards;
+  }
+
+  private void printResult(JsonNode added, JsonNode status, PrintWriter out) {
+    if (!allServed(status)) {
+      out.println("The cluster has " + shards + " shards, but not all are served.");
+      JsonText.printProblems(status.path("troubles"), out);
+    } else if (added.isEmpty()) {
+      out.println("The cluster already has this number of shards; nothing changed.");
+    } else {
+      for (int number = shards - added.size(); number < shards; number++) {
+        JsonNode shard = status.path("shards").path(number);
+        out.println(
+            "Added "
+                + shard.path("broker").asString()
+                + " at "
+                + shard.path("address").asString()
+                + ".");
+      }
+      out.println(
+          "New topics use all "
+              + shards
+              + " shards. Existing topics keep their queues until you resize them.");
+    }
+  }
+}
