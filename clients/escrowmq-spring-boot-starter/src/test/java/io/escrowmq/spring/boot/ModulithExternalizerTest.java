@@ -28,6 +28,8 @@ import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The conditions under which events are sent. */
@@ -116,6 +118,7 @@ class ModulithExternalizerTest {
           Map.entry("publish,send rollBack,send", 1),
           Map.entry("publish,publish rollBack,send send", 2),
           Map.entry("publish,sendAsync", 1),
+          Map.entry("sendRejoined,publish", 1),
           Map.entry("publish sendEqual", 2),
           Map.entry("publish sendElsewhere", 2),
           Map.entry("publish rollBack,send", 1),
@@ -178,6 +181,15 @@ class ModulithExternalizerTest {
       case "send" -> messages.send("debits", event);
       case "sendAsync" ->
           CompletableFuture.runAsync(() -> messages.to("debits").sendAsync(event).join()).join();
+      case "sendRejoined" ->
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                  new TransactionTemplate(context.getBean(JdbcTransactionManager.class))
+                      .executeWithoutResult(joined -> messages.send("debits", event));
+                }
+              });
       case "sendEqual" -> messages.send("debits", new Debited(event.account()));
       case "sendElsewhere" -> messages.send("audit", event);
       case "rollBack" -> status.setRollbackOnly();

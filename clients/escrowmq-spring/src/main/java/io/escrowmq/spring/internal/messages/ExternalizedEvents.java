@@ -1,10 +1,9 @@
 package io.escrowmq.spring.internal.messages;
 
+import io.escrowmq.spring.internal.transactions.SavepointAwareCallback;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +20,6 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.messaging.Message;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -99,12 +97,12 @@ public final class ExternalizedEvents {
   }
 
   /** One call of a sender, which counts unless it fails or is rolled back. */
-  private static final class Call implements TransactionSynchronization {
-    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(0));
+  private static final class Call extends SavepointAwareCallback {
     private final Counts counts;
     private final int sender;
     private final boolean sends;
     private boolean undone;
+    private boolean succeeded;
 
     Call(Counts counts, boolean externalized) {
       this.counts = counts;
@@ -136,18 +134,19 @@ public final class ExternalizedEvents {
     }
 
     @Override
-    public void savepoint(Object savepoint) {
-      laterSavepoints.add(savepoint);
+    protected void onUndone() {
+      undoIf(true);
     }
 
+    /** The only sign of success for a method that has joined a completed transaction. */
     @Override
-    public void savepointRollback(Object savepoint) {
-      undoIf(!laterSavepoints.contains(savepoint));
+    public void afterCommit() {
+      succeeded = true;
     }
 
     @Override
     public void afterCompletion(int status) {
-      undoIf(status != STATUS_COMMITTED);
+      undoIf(status != STATUS_COMMITTED && !succeeded);
     }
   }
 

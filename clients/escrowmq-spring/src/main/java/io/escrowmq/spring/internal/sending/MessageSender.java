@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.Received;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.Outbox;
@@ -145,7 +146,7 @@ public final class MessageSender implements Implementation.Sender {
         message,
         () ->
             MessageValidator.checkTransactional(
-                checked.properties().replace('\0', ' '), System.currentTimeMillis()));
+                checked.properties().replace('\0', ' '), ClientClock.SYSTEM.nowMs()));
     return new SendReceipt(messages.add(message, forReceipt), Optional.empty());
   }
 

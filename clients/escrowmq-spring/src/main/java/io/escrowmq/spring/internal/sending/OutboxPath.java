@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxReceipt;
 import io.escrowmq.outbox.OutboxRelay;
@@ -166,7 +167,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   long flush(Duration timeout) throws SQLException {
-    long startNanos = System.nanoTime();
+    long startNanos = ClientClock.SYSTEM.nanos();
     if (!BoundedWait.onNewThread("tenants", this::refresh, LOCATE_WAIT_MS)
         || !failingTenants.isEmpty()
         || closed) {
@@ -174,7 +175,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     }
     long unsent = 0;
     for (OutboxRelay relay : relays()) {
-      unsent += relay.flush(timeout.minusNanos(System.nanoTime() - startNanos));
+      unsent += relay.flush(timeout.minusNanos(ClientClock.SYSTEM.nanos() - startNanos));
     }
     return unsent;
   }

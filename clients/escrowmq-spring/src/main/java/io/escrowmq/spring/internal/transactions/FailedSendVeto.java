@@ -1,11 +1,7 @@
 package io.escrowmq.spring.internal.transactions;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -13,10 +9,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * catches the exception would commit its changes without their message. A rollback to an earlier
  * Spring savepoint withdraws the veto. Confined to the transaction's thread.
  */
-public final class FailedSendVeto implements TransactionSynchronization {
+public final class FailedSendVeto extends SavepointAwareCallback {
 
   private final RuntimeException failure;
-  private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
   private boolean withdrawn;
 
   private FailedSendVeto(RuntimeException failure) {
@@ -56,13 +51,8 @@ public final class FailedSendVeto implements TransactionSynchronization {
   }
 
   @Override
-  public void savepoint(Object savepoint) {
-    laterSavepoints.add(savepoint);
-  }
-
-  @Override
-  public void savepointRollback(Object savepoint) {
-    withdrawn |= !laterSavepoints.contains(savepoint);
+  protected void onUndone() {
+    withdrawn = true;
   }
 
   private void enforce() {

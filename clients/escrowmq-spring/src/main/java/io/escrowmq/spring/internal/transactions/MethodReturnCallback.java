@@ -1,22 +1,17 @@
 package io.escrowmq.spring.internal.transactions;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Runs an action when a method that has joined a completed transaction succeeds. Spring reports
  * {@code STATUS_UNKNOWN} for every such method, so only {@code afterCommit} shows a success.
  */
-public final class MethodReturnCallback implements TransactionSynchronization {
+public final class MethodReturnCallback extends SavepointAwareCallback {
 
   private static final Logger log = LoggerFactory.getLogger(MethodReturnCallback.class);
 
-  private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(0));
   private final boolean first = !isRegistered();
   private final Runnable action;
   private boolean registeredInMethod;
@@ -41,13 +36,8 @@ public final class MethodReturnCallback implements TransactionSynchronization {
   }
 
   @Override
-  public void savepoint(Object savepoint) {
-    laterSavepoints.add(savepoint);
-  }
-
-  @Override
-  public void savepointRollback(Object savepoint) {
-    finished |= !laterSavepoints.contains(savepoint);
+  protected void onUndone() {
+    finished = true;
   }
 
   @Override
