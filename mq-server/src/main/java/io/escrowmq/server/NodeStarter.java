@@ -14,10 +14,9 @@ import io.escrowmq.server.tracing.OtlpSpanRecorder;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -68,7 +67,8 @@ final class NodeStarter
     startInitiated = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
-      WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);
+      WebStartDelay.await(
+          Runtime.getRuntime().availableProcessors(), this::isElected, nodeEnvironment.storage().time());
     }
   }
 
@@ -145,7 +145,7 @@ final class NodeStarter
    * Waits until the host name resolves. After a power failure, the name service may start later
    * than this server.
    */
-  private static void awaitNameResolution(String host) {
+  private void awaitNameResolution(String host) {
     for (int lookup = 0; lookup < MAX_NAME_LOOKUPS && isUnresolved(host); lookup++) {
       if (lookup == 0) {
         log.warn(
@@ -154,7 +154,7 @@ final class NodeStarter
             host,
             MAX_NAME_LOOKUPS);
       }
-      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      nodeEnvironment.storage().time().sleep(Duration.ofSeconds(1));
     }
   }
 

@@ -1,17 +1,18 @@
 package io.escrowmq.server;
 
 import io.escrowmq.node.RunningServer;
+import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -81,10 +82,10 @@ public final class WarmUp {
    * @param node a server with a throwaway store, without TLS and authentication
    * @throws IOException if a request is rejected
    */
-  public static void runOn(RunningServer node) throws IOException {
+  public static void runOn(RunningServer node, TimeSource time) throws IOException {
     try (LocalRemotingClient nameServer =
             new LocalRemotingClient(address(node, "nameServer"), TIMEOUT_MS);
-        LocalRemotingClient broker = new LocalRemotingClient(broker(node), TIMEOUT_MS)) {
+        LocalRemotingClient broker = new LocalRemotingClient(broker(node, time), TIMEOUT_MS)) {
       nameServer.request(CLUSTER, Map.of(), "");
       nameServer.request(
           WarmUpRequests.GET_ROUTE_INFO, Map.of("topic", WarmUpRequests.TEMPLATE_TOPIC), "");
@@ -104,7 +105,7 @@ public final class WarmUp {
    * Waits until a broker listens, and returns its address. On a replicated store, the broker starts
    * only after this server has been elected leader.
    */
-  private static InetSocketAddress broker(RunningServer node) throws IOException {
+  private static InetSocketAddress broker(RunningServer node, TimeSource time) throws IOException {
     for (long leftNs = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         leftNs > 0;
         leftNs -= POLL_INTERVAL_NS) {
@@ -114,7 +115,7 @@ public final class WarmUp {
           return address(node, role);
         }
       }
-      LockSupport.parkNanos(POLL_INTERVAL_NS);
+      time.sleep(Duration.ofNanos(POLL_INTERVAL_NS));
     }
     throw new IOException("timed out waiting for a shard to be served");
   }

@@ -1,7 +1,7 @@
 package io.escrowmq.server;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,11 +26,8 @@ final class WebStartDelay {
    * Waits up to five seconds until {@code served} reports that every shard has a broker. Returns at
    * once if there are more than two processors.
    */
-  static void await(int processors, BooleanSupplier served) {
-    await(
-        processors,
-        served,
-        () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS)));
+  static void await(int processors, BooleanSupplier served, TimeSource time) {
+    await(processors, served, () -> time.sleep(Duration.ofMillis(POLL_INTERVAL_MS)));
   }
 
   static void await(int processors, BooleanSupplier served, Runnable pause) {

@@ -2,6 +2,7 @@ package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ExternalCheckChannel.class);
-  private static final long FIRST_PAUSE_MS = 1_000;
-  private static final long MAX_PAUSE_MS = 60_000;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 60_000);
   private static final Duration MAX_LATER = Duration.ofDays(1);
 
   /**
@@ -75,7 +75,7 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   private static final class CheckEndpoint {
     private final ExternalCheck check;
     private int inFlight;
-    private long pauseMs;
+    private int failures;
     private long pausedUntilMs;
 
     CheckEndpoint(ExternalCheck check) {
@@ -83,7 +83,7 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
     }
 
     synchronized boolean isAvailable(long steadyMs) {
-      return pauseMs == 0 || steadyMs >= pausedUntilMs;
+      return failures == 0 || steadyMs >= pausedUntilMs;
     }
 
     synchronized boolean begin() {
@@ -100,13 +100,13 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
     synchronized long end(boolean reached, long steadyMs) {
       inFlight--;
       if (reached) {
-        pauseMs = 0;
+        failures = 0;
         return 0;
       }
       if (!isAvailable(steadyMs)) {
         return 0;
       }
-      pauseMs = Math.clamp(pauseMs * 2, FIRST_PAUSE_MS, MAX_PAUSE_MS);
+      long pauseMs = BACKOFF.delay(++failures, steadyMs).toMillis();
       pausedUntilMs = steadyMs + pauseMs;
       return pauseMs;
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientBackoff;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryingRequest implements RequestAttempt.ResponseHandler {
 
-  private static final long INITIAL_BACKOFF_MS = 25;
+  private static final ClientBackoff BACKOFF = new ClientBackoff(25, 200);
   private static final int MAX_DOUBLINGS = 3;
 
   private final ClientTransport transport;
@@ -239,7 +240,7 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
           != ProtocolCodes.FLOW_CONTROL) { // flow control applies to a group, not to the broker
         channel.markUnhealthy();
       }
-      transport.runLater(INITIAL_BACKOFF_MS << Math.min(rejections++, MAX_DOUBLINGS), this::retry);
+      transport.runLater(BACKOFF.delayMs(++rejections, transport.clock()), this::retry);
     } else if (ProtocolCodes.isConflict(code)) {
       inDoubt = false; // the server has reported the definitive state
       fail(ClientException.Kind.CONFLICT);

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +20,7 @@ public final class Subscription implements AutoCloseable {
 
   private static final long TICK_INTERVAL_MS = 100;
 
-  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long POLL_INTERVAL_MS = 2;
 
   private static final String STALLED_MESSAGE =
       "the listener has not returned for 30 minutes; a thread dump shows what it waits for";
@@ -87,7 +86,7 @@ public final class Subscription implements AutoCloseable {
       if (deadline - clientContext.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+      clientContext.clock().trySleep(POLL_INTERVAL_MS);
     }
     return true;
   }

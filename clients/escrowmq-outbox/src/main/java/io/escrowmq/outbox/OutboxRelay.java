@@ -24,7 +24,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
@@ -158,7 +157,7 @@ public final class OutboxRelay implements AutoCloseable {
       wake();
       // A backlog is counted less often, because the count reads every row.
       long pauseMs = Math.min(remainingMs.getAsLong(), FLUSH_POLL_MS + rows / 100);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+      ClientClock.SYSTEM.trySleep(pauseMs);
     }
   }
 

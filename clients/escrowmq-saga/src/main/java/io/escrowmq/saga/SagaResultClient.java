@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ClientBackoff;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
@@ -24,8 +25,8 @@ import java.util.concurrent.TimeoutException;
  */
 final class SagaResultClient {
   private static final long MAX_POLL_MS = 10_000;
-  private static final long INITIAL_PAUSE_MS = 10;
   private static final long MAX_PAUSE_MS = 500;
+  private static final ClientBackoff BACKOFF = new ClientBackoff(10, MAX_PAUSE_MS);
 
   /** The time that a response may take beyond the caller's timeout. */
   private static final long RESPONSE_GRACE_MS = 1_000;
@@ -39,7 +40,7 @@ final class SagaResultClient {
   private final Wire wire;
   private final String saga;
   private final String key;
-  private long pauseMs = INITIAL_PAUSE_MS;
+  private int pauses;
 
   /** The state of the saga, its broker, and the digest of its start message. */
   private record Report(String broker, SagaState state, StartDigest digest) {}
@@ -220,14 +221,8 @@ final class SagaResultClient {
     if (!mayContinue(deadlineNanos)) {
       return false;
     }
-    try {
-      wire.clock().sleep(Math.min(pauseMs, remainingMs(deadlineNanos)));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-    pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
-    return true;
+    long pauseMs = BACKOFF.delayMs(++pauses, wire.clock());
+    return wire.clock().trySleep(Math.min(pauseMs, remainingMs(deadlineNanos)));
   }
 
   private boolean mayContinue(long deadlineNanos) {

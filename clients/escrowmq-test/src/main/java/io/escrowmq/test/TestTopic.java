@@ -1,11 +1,11 @@
 package io.escrowmq.test;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.server.process.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
@@ -65,7 +65,7 @@ public final class TestTopic {
       if (polls >= MIN_POLLS && System.nanoTime() - endNanos > 0) {
         throw failure(expected, messages);
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      ClientClock.SYSTEM.trySleep(POLL_INTERVAL.toMillis());
       messages = messages();
     }
   }

@@ -4,6 +4,7 @@ import io.escrowmq.archive.ArchiveMonitor.Operation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.ToldReaders;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ final class ArchiveWorker {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
-  private static final int MAX_BACKOFF_DOUBLINGS = 5;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(2_000, 64_000);
 
   /** After this time a round starts no further turn, because retention and other topics wait. */
   private static final Duration MAX_ROUND_DURATION = Duration.ofSeconds(5);
@@ -87,7 +88,7 @@ final class ArchiveWorker {
         if (!uploaded && context.monitor().isFailing(Operation.UPLOAD)) {
           // Back off exponentially, because each failed upload may leave an object without a row in
           // the bucket.
-          pause(POLL_INTERVAL.toMillis() << Math.min(failedRounds++, MAX_BACKOFF_DOUBLINGS));
+          pause(BACKOFF.delay(++failedRounds, context.time().nanos()).toMillis());
         } else if (!uploaded) {
           failedRounds = 0;
           boolean _ = wakeUps.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

@@ -3,7 +3,7 @@ package io.escrowmq.archive;
 import io.escrowmq.archive.ArchiveMonitor.Operation;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.spi.storage.TimeSource;
-import java.time.Duration;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -16,8 +16,7 @@ import java.util.stream.Collectors;
  */
 final class RejectedUploads {
 
-  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
-  private static final int MAX_BACKOFF_DOUBLINGS = 5;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(2_000, 64_000);
 
   private final ArchiveMonitor monitor;
   private final TimeSource time;
@@ -25,7 +24,7 @@ final class RejectedUploads {
   /** In the order of their retries. */
   private final SequencedSet<String> topics = new LinkedHashSet<>();
 
-  private int doublings;
+  private int failedRetries;
   private long nextRetryMs;
 
   RejectedUploads(ArchiveMonitor monitor, TimeSource time) {
@@ -37,7 +36,7 @@ final class RejectedUploads {
   synchronized List<UploadBacklog> admit(List<UploadBacklog> due) {
     topics.retainAll(due.stream().map(UploadBacklog::topic).collect(Collectors.toSet()));
     if (topics.isEmpty()) {
-      doublings = 0;
+      failedRetries = 0;
       monitor.onSuccess(Operation.TOPIC_UPLOAD);
       return due;
     }
@@ -50,10 +49,10 @@ final class RejectedUploads {
 
   synchronized void add(String topic, ArchiveException rejection) {
     if (topics.contains(topic)) {
-      doublings = Math.min(doublings + 1, MAX_BACKOFF_DOUBLINGS);
+      failedRetries++;
     }
     topics.addLast(topic);
-    nextRetryMs = time.steadyMs() + (FIRST_BACKOFF.toMillis() << doublings);
+    nextRetryMs = time.steadyMs() + BACKOFF.delay(failedRetries + 1, time.nanos()).toMillis();
     monitor.onOutage(Operation.TOPIC_UPLOAD, rejection);
   }
 

@@ -33,12 +33,11 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.batch.EntryCursor;
 import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -308,11 +307,9 @@ final class InboundWrite implements AutoCloseable {
     retainedCallbacks.forEach(it -> it.accept(stored));
   }
 
-  private static void pause(long delayMs) {
-    try {
-      boolean _ = new Semaphore(0).tryAcquire(delayMs, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      throw LinkEndpoint.interrupted(e);
+  private void pause(long delayMs) {
+    if (!time.sleep(Duration.ofMillis(delayMs))) {
+      throw LinkEndpoint.interrupted(new InterruptedException());
     }
   }
 }

@@ -45,8 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -366,12 +364,8 @@ final class BrokerComponents {
     stopServing();
     TimeSource time = core.runtime().time();
     long deadline = time.nanos() + timeout.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
     while (core.admissionControl().busy() && time.nanos() < deadline) {
-      try {
-        boolean _ = never.await(DRAIN_POLL_MS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+      if (!time.sleep(Duration.ofMillis(DRAIN_POLL_MS))) {
         return false;
       }
     }

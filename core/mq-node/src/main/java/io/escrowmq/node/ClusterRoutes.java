@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class ClusterRoutes implements Routes {
   /** How long a route lookup is retried. Shorter than the request timeout of clients. */
   private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
 
   /**
    * The time after startup by which the members of a replicated store are expected to have
@@ -122,7 +122,7 @@ final class ClusterRoutes implements Routes {
               e.remedy(),
               e);
         }
-        LockSupport.parkNanos(this, RETRY_BACKOFF_NANOS);
+        time.sleep(RETRY_BACKOFF);
       }
     }
   }

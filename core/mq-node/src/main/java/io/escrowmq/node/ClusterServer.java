@@ -150,7 +150,7 @@ public final class ClusterServer implements RunningServer {
           String address = StoredAddresses.text(nameServerAddress());
           if (!nameServerAddress().equals(NO_ADDRESS)) {
             StartupRetry.run(() ->
-                new DuplicateAddressCheck(store.register(), cluster.lease())
+                new DuplicateAddressCheck(store.register(), cluster.lease(), context.time())
                     .requireUnique(cluster.serverName(), address));
           }
           StartupRetry.run(() -> leaseManager.start(address));

@@ -2,9 +2,9 @@ package io.escrowmq.node;
 
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * only one of the two. A killed server, such as this server's previous process, stays registered
  * until its lease expires, so the check waits for up to one lease period.
  */
-record DuplicateAddressCheck(ServerRegister register, Duration lease) {
+record DuplicateAddressCheck(ServerRegister register, Duration lease, TimeSource time) {
 
   private static final Logger log = LoggerFactory.getLogger(DuplicateAddressCheck.class);
   private static final int POLLS_PER_LEASE = 20;
@@ -32,7 +32,7 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
             address,
             lease.toSeconds()));
     for (int poll = 0; poll <= POLLS_PER_LEASE && other.isPresent(); poll++) {
-      LockSupport.parkNanos(this, lease.toNanos() / POLLS_PER_LEASE);
+      time.sleep(lease.dividedBy(POLLS_PER_LEASE));
       other = other(server, address);
     }
     if (other.isPresent()) {

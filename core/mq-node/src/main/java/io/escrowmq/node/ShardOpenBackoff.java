@@ -2,19 +2,21 @@ package io.escrowmq.node;
 
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the shards that this server has failed to open, and when to try again. Thread-safe. */
 final class ShardOpenBackoff {
-  private static final int MAX_DOUBLINGS = 6;
+  private static final int MAX_LEASES = 64;
 
   /**
-   * How often the backoff after a failed open may double if the store decides which server serves a
-   * shard, as Raft does. The limit is low, because no other server may be able to take the shard.
+   * The longest backoff, in leases, if the store decides which server serves a shard, as Raft does.
+   * The limit is low, because no other server may be able to take the shard.
    */
-  private static final int MAX_DOUBLINGS_IF_PLACED = 1;
+  private static final int MAX_LEASES_IF_PLACED = 2;
 
   private final ClusterSettings settings;
   private final SharedStore store;
@@ -56,8 +58,10 @@ final class ShardOpenBackoff {
    * before this server tries the shard again, so that other servers can acquire it.
    */
   private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
-    int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
-    int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);
-    return new OpenFailure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
+    Duration lease = settings.lease();
+    Duration max = lease.multipliedBy(store.placesShards() ? MAX_LEASES_IF_PLACED : MAX_LEASES);
+    int times = before == null ? 1 : before.times() + 1;
+    Duration delay = new ExponentialBackoff(lease, max).delay(times, time.nanos());
+    return new OpenFailure(reason, times, time.nanos() + delay.toNanos());
   }
 }

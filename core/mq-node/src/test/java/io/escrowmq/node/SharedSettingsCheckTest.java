@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.nio.file.Path;
@@ -77,7 +78,8 @@ final class SharedSettingsCheckTest {
     ManualTimeSource time = new ManualTimeSource();
     MemorySharedStore store = new MemorySharedStore(directory, 1, time);
     store.announce(new ServerState("a/1", "a.bank:9876", "", true), Duration.ofMinutes(1));
-    DuplicateAddressCheck addresses = new DuplicateAddressCheck(store, Duration.ofMillis(20));
+    DuplicateAddressCheck addresses =
+        new DuplicateAddressCheck(store, Duration.ofMillis(20), TimeSource.system());
     assertThatCode(() -> addresses.requireUnique("b/2", "b.bank:9876")).doesNotThrowAnyException();
     assertThatThrownBy(() -> addresses.requireUnique("b/2", "a.bank:9876"))
         .isInstanceOf(NodeStartException.class)

@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
   }
 
   void warmUp() throws IOException {
-    WarmUp.runOn(context.getBean(NodeLifecycle.class).require());
+    WarmUp.runOn(context.getBean(NodeLifecycle.class).require(), context.getBean(TimeSource.class));
   }
 
   /**

@@ -1,8 +1,9 @@
 package io.escrowmq.storage.commitlog;
 
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.storage.commitlog.views.ViewStore;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 
 /**
  * Writes a checkpoint of the views on behalf of a background task, such as retention. The engine
@@ -35,7 +36,7 @@ record BackgroundCheckpoint(LogViews views, EngineThread thread) {
       } else if (start == Start.IMPOSSIBLE || !store.isFlushing()) {
         return start == Start.STARTED;
       }
-      LockSupport.parkNanos(this, POLL_NANOS);
+      TimeSource.system().sleep(Duration.ofNanos(POLL_NANOS));
     }
     return false;
   }

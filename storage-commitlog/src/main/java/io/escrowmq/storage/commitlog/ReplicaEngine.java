@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.commitlog.log.FrameReader;
@@ -16,10 +17,10 @@ import io.escrowmq.storage.commitlog.log.LogTail;
 import io.escrowmq.storage.commitlog.log.ReplicaLog;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.storage.commitlog.views.ViewStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -226,7 +227,7 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   private void pause() {
-    LockSupport.parkNanos(this, CHECKPOINT_POLL_NANOS);
+    TimeSource.system().sleep(Duration.ofNanos(CHECKPOINT_POLL_NANOS));
   }
 
   @Override

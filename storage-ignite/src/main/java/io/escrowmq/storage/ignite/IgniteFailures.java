@@ -2,13 +2,13 @@ package io.escrowmq.storage.ignite;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ignite.lang.ErrorGroups;
@@ -26,6 +26,8 @@ final class IgniteFailures {
 
   private static final Logger LOG = LoggerFactory.getLogger(IgniteFailures.class);
   private static final int MAX_CAUSES = 16;
+
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(10, 250);
 
   private IgniteFailures() {}
 
@@ -96,7 +98,7 @@ final class IgniteFailures {
 
   /** Waits 10 ms after the first attempt, and up to 250 ms after later ones. */
   static void backOff(int attempt) {
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(250, 10L * attempt * attempt)));
+    BACKOFF.sleep(attempt, TimeSource.system());
   }
 
   private static boolean isAuthentication(Throwable failure) {

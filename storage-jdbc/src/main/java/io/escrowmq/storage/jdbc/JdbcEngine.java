@@ -49,12 +49,12 @@ import io.escrowmq.storage.jdbc.writing.RowQueries;
 import io.escrowmq.storage.jdbc.writing.StoreOwnershipGuard;
 import io.escrowmq.storage.jdbc.writing.WriterSession;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -300,7 +300,7 @@ final class JdbcEngine implements AutoCloseable {
                   + " another schema.",
               taken);
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(OWNERSHIP_RETRY_MS));
+        real.sleep(Duration.ofMillis(OWNERSHIP_RETRY_MS));
       }
     }
   }

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
@@ -40,7 +39,7 @@ import org.jdbi.v3.core.JdbiException;
  */
 final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister {
 
-  private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final long SETUP_LOCK_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -136,7 +135,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
         throw new SQLException(
             "another server has held the setup lock for more than a minute", "55P03");
       }
-      LockSupport.parkNanos(PAUSE_NS);
+      time.sleep(PAUSE);
     }
   }
 

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Proposes the log chunks of the leader's store during one leadership. Every proposal completes:
@@ -33,7 +32,7 @@ final class LeaderProposer implements LogConsensus {
   /** A proposal that has not reached a majority within this time ends the leadership. */
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final Node node;
   private final long epoch;
@@ -118,7 +117,7 @@ final class LeaderProposer implements LogConsensus {
       if (ended || clock.nanos() - startNanos > timeout.toNanos() || Thread.interrupted()) {
         return false;
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      clock.sleep(POLL_INTERVAL);
     }
     return true;
   }

@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft;
 
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ final class MemberStore implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(MemberStore.class);
 
-  private static final long DISK_FULL_RETRY_NANOS = Duration.ofMillis(200).toNanos();
+  private static final Duration DISK_FULL_RETRY_INTERVAL = Duration.ofMillis(200);
 
   private final GroupSettings settings;
   private final StorageContext context;
@@ -123,7 +123,7 @@ final class MemberStore implements AutoCloseable {
       if (isEnding()) {
         throw new StorageException.Closed();
       }
-      LockSupport.parkNanos(this, DISK_FULL_RETRY_NANOS);
+      TimeSource.system().sleep(DISK_FULL_RETRY_INTERVAL);
     }
   }
 

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MemberCall;
@@ -29,8 +30,7 @@ import org.slf4j.LoggerFactory;
 final class ShardGroup implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ShardGroup.class);
-  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(500, 30_000);
 
   /** The shutdown timeout, which a node and its store exceed only if a failing disk blocks them. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);
@@ -214,7 +214,7 @@ final class ShardGroup implements AutoCloseable {
   }
 
   private void run() {
-    Duration pause = INITIAL_BACKOFF;
+    int failures = 0;
     while (!closing) {
       long began = clock.nanos();
       try {
@@ -225,13 +225,11 @@ final class ShardGroup implements AutoCloseable {
         String remedy = e instanceof StorageException known ? known.remedy() : "";
         log.error("{} is temporarily not running on this server. {}", settings.group(), remedy, e);
       }
-      boolean lasted = clock.nanos() - began > MAX_BACKOFF.toNanos();
-      pause = lasted ? INITIAL_BACKOFF : pause;
+      boolean lasted = clock.nanos() - began > BACKOFF.max().toNanos();
+      failures = lasted ? 1 : failures + 1;
       if (!closing) {
-        pause(pause);
+        pause(BACKOFF.delay(failures, clock.nanos()));
       }
-      pause =
-          pause.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? pause.multipliedBy(2) : MAX_BACKOFF;
     }
   }
 

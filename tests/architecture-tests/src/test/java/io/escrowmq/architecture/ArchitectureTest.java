@@ -54,6 +54,7 @@ final class ArchitectureTest {
       Map.of(
           "java.lang.System", Set.of("currentTimeMillis", "nanoTime"),
           "java.lang.Thread", Set.of("sleep"),
+          "java.util.concurrent.TimeUnit", Set.of("sleep"),
           "java.lang.Math", Set.of("random"),
           "java.time.Instant", Set.of("now"),
           "java.util.UUID", Set.of("randomUUID"),
@@ -158,6 +159,43 @@ final class ArchitectureTest {
               }
             })
         .check(SERVER);
+  }
+
+  /** The listed classes park until another thread unparks them. */
+  @Test
+  void nothingParksInPlaceOfSleeping() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(Signal|CheckScheduler|SessionTaskQueue)")
+        .should()
+        .callCodeUnitWhere(
+            DescribedPredicate.describe(
+                "it parks for a time instead of calling TimeSource.sleep",
+                call -> call.getName().matches("parkNanos|parkUntil")))
+        .check(SERVER);
+  }
+
+  /** A wait for a latch or semaphore that nothing signals is a sleep that no clock controls. */
+  @Test
+  void everyTimedWaitCanBeSignalled() {
+    Map<JavaClass, Set<String>> calls =
+        SERVER.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(it -> it.getTargetOwner().getSimpleName().matches("CountDownLatch|Semaphore"))
+            .filter(it -> !it.getTarget().getFullName().endsWith(".await()"))
+            .collect(
+                Collectors.groupingBy(
+                    it -> outermost(it.getOriginOwner()),
+                    Collectors.mapping(it -> it.getName(), Collectors.toSet())));
+    calls.values().removeIf(it -> !it.contains("await") && !it.contains("tryAcquire"));
+    calls.values().removeIf(it -> !it.contains("<init>"));
+
+    assertThat(calls)
+        .isNotEmpty()
+        .allSatisfy((type, names) ->
+            assertThat(names)
+                .as("%s should call TimeSource.sleep", type.getName())
+                .containsAnyOf("countDown", "release"));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +18,7 @@ final class WarmUpIT {
   @Test
   void messagesGoEveryWay(@TempDir Path directory) throws Exception {
     try (RunningServer server = RunningServer.start(directory)) {
-      WarmUp.runOn(server.node());
+      WarmUp.runOn(server.node(), TimeSource.system());
 
       BrokerServices door = server.node().broker();
       assertThat(IntStream.range(0, 4).mapToObj(queue -> new QueueId("rehearsal", queue)))

@@ -5,10 +5,9 @@ import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 final class BackupCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/backups";
-  private static final long MIN_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long MAX_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 1_000);
+  private static final int FIRST_POLL_WITH_PROGRESS = 5;
 
   @Mixin private AdminApiClient api = new AdminApiClient();
 
@@ -82,14 +81,13 @@ final class BackupCommand implements Callable<Integer> {
   private JsonNode awaitFinished(JsonNode begun) {
     JsonNode backup = begun;
     String path = PATH + "/" + AdminApiClient.encode(begun.path("id").asString());
-    long pause = MIN_POLL_INTERVAL_NANOS;
+    int polls = 0;
     String shown = "";
     while (backup.path("state").asString().equals("RUNNING")) {
-      LockSupport.parkNanos(pause);
-      pause = Math.min(2 * pause, MAX_POLL_INTERVAL_NANOS);
+      BACKOFF.sleep(++polls, time);
       backup = api.get(path);
       String progress = progress(backup);
-      boolean worthwhile = pause == MAX_POLL_INTERVAL_NANOS && backup.has("step");
+      boolean worthwhile = polls >= FIRST_POLL_WITH_PROGRESS && backup.has("step");
       if (worthwhile && !api.json && !progress.equals(shown)) {
         api.err().println(progress);
         shown = progress;

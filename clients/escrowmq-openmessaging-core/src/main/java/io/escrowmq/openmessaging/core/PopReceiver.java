@@ -50,6 +50,9 @@ public final class PopReceiver implements AutoCloseable {
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private volatile CachedBrokers brokers = new CachedBrokers(List.of(), System.nanoTime());
 
+  /** The index at which the next poll begins, so that a backlog or failure starves no broker. */
+  private volatile int nextBroker;
+
   private record CachedBrokers(List<String> all, long untilNanos) {}
 
   /**
@@ -94,8 +97,11 @@ public final class PopReceiver implements AutoCloseable {
    * @throws DriverException if the server rejects the request or is unreachable
    */
   public List<LeasedDelivery> poll(int max) {
-    for (String broker : brokers()) {
-      List<LeasedDelivery> found = poll(broker, max);
+    List<String> all = brokers();
+    for (int i = 0, first = nextBroker; i < all.size(); i++) {
+      int index = (first + i) % all.size();
+      nextBroker = index + 1;
+      List<LeasedDelivery> found = poll(all.get(index), max);
       if (!found.isEmpty()) {
         return found;
       }

@@ -2,6 +2,7 @@ package io.escrowmq.archive.s3;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
@@ -32,7 +32,7 @@ import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
 final class S3Transport implements AutoCloseable {
 
   private static final int MAX_ATTEMPTS = 3;
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(100, 200);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The headers that the JDK's client sets itself. */
@@ -88,7 +88,7 @@ final class S3Transport implements AutoCloseable {
           throw unreachable(String.valueOf(e.getCause()), e);
         }
       }
-      LockSupport.parkNanos(FIRST_BACKOFF.toNanos() << (attempt - 1));
+      BACKOFF.sleep(attempt, time);
     }
   }
 

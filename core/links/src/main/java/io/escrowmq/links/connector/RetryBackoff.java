@@ -1,26 +1,22 @@
 package io.escrowmq.links.connector;
 
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import io.escrowmq.tx.RandomBytesSource;
+import java.nio.ByteBuffer;
 
-/**
- * Exponential backoff of up to one minute, with jitter so that many sites do not reconnect at the
- * same time. Not thread-safe.
- */
+/** Counts the consecutive failures of one connection, for its backoff. Not thread-safe. */
 final class RetryBackoff {
 
-  private static final long MIN_DELAY_MS = 250;
-  private static final long MAX_DELAY_MS = 60_000;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(250, 60_000);
 
-  private final RandomBytesSource random = RandomBytesSource.system();
-  private long limitMs = MIN_DELAY_MS;
+  private final long seed = ByteBuffer.wrap(RandomBytesSource.system().bytes(Long.BYTES)).getLong();
+  private int failures;
 
   long nextDelayMs() {
-    long delayMs = limitMs / 2 + limitMs * Byte.toUnsignedInt(random.bytes(1)[0]) / 512;
-    limitMs = Math.min(MAX_DELAY_MS, limitMs * 3 / 2);
-    return delayMs;
+    return BACKOFF.delay(++failures, seed).toMillis();
   }
 
   void reset() {
-    limitMs = MIN_DELAY_MS;
+    failures = 0;
   }
 }

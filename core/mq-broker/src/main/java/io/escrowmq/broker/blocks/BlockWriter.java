@@ -13,13 +13,13 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -282,7 +282,7 @@ public final class BlockWriter {
         if (retries == 0 || !(e.getCause() instanceof StorageException.Overloaded)) {
           throw e;
         }
-        LockSupport.parkNanos(OVERLOAD_BACKOFF.toNanos());
+        TimeSource.system().sleep(OVERLOAD_BACKOFF);
       }
     }
   }

@@ -48,7 +48,7 @@ final class DelayReleaser {
   /**
    * A queue's first refused message keeps its place up to this pause, in case the cause is brief.
    */
-  private static final long MAX_PAUSE_IN_ORDER_MS = 400;
+  private static final int MAX_FAILURES_IN_ORDER = 3;
 
   private final Storage storage;
   private final DelayWindow window;
@@ -195,7 +195,7 @@ final class DelayReleaser {
   private void onRefused(Release release, Throwable failure) {
     QueueSchedule queue = release.queue;
     boolean first = queue.refused.size() == 0;
-    if (first && queue.backoff.pauseMs() < MAX_PAUSE_IN_ORDER_MS) {
+    if (first && queue.backoff.failures() < MAX_FAILURES_IN_ORDER) {
       queue.backoff.onFailure(time.nowMs());
       return;
     }

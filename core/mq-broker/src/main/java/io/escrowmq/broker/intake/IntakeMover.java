@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,8 +62,7 @@ public final class IntakeMover implements Runnable {
   private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration IDLE_AFTER = Duration.ofSeconds(1);
   private static final Duration STATISTICS_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration MIN_RETRY_BACKOFF = Duration.ofMillis(100);
-  private static final Duration MAX_RETRY_BACKOFF = Duration.ofSeconds(5);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(100, 5_000);
 
   private final String name;
   private final StoreIntake table;
@@ -174,17 +174,13 @@ public final class IntakeMover implements Runnable {
 
   @Override
   public void run() {
-    Duration pause = MIN_RETRY_BACKOFF;
+    int failures = 0;
     try {
       while (stopping.getCount() > 0) {
         if (runOnce()) {
-          pause = MIN_RETRY_BACKOFF;
+          failures = 0;
         } else {
-          backOff(pause);
-          pause =
-              pause.multipliedBy(2).compareTo(MAX_RETRY_BACKOFF) < 0
-                  ? pause.multipliedBy(2)
-                  : MAX_RETRY_BACKOFF;
+          backOff(BACKOFF.delay(++failures, time.nanos()));
         }
       }
     } finally {

@@ -9,13 +9,13 @@ import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -102,7 +102,7 @@ public final class StoreWrites {
         if (e.code() != ErrorCode.OVERLOADED || attempt == MAX_FINISH_ATTEMPTS) {
           throw e;
         }
-        LockSupport.parkNanos(FINISH_BACKOFF.toNanos());
+        TimeSource.system().sleep(FINISH_BACKOFF);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.escrowmq.saga.coordinator;
 
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.StepState;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,9 +18,7 @@ import java.util.function.Predicate;
  * Every event may be duplicated, late or out of order.
  */
 public final class SagaStateMachine {
-  private static final long INITIAL_BACKOFF_MS = 1_000;
-  private static final long MAX_BACKOFF_MS = Duration.ofMinutes(5).toMillis();
-  private static final int MAX_DOUBLINGS = 20;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 300_000);
   private static final long MAX_GRACE_MS = Duration.ofHours(1).toMillis();
 
   /**
@@ -212,10 +211,10 @@ public final class SagaStateMachine {
 
   private void failed(StepProgress step, StepAction action, String reason, long retryAfterMs) {
     if (step.state == action.pendingState && step.marks.add(StepProgress.Mark.RESTING)) {
-      long doubledMs = INITIAL_BACKOFF_MS << Math.min(step.failures, MAX_DOUBLINGS);
+      long seed = 31L * saga.id().hashCode() + step.name().hashCode();
+      long backoffMs = BACKOFF.delay(step.failures + 1, seed).toMillis();
       step.endPending(time.timerMs());
-      step.sendAtMs =
-          time.timerMs() + (retryAfterMs < 0 ? Math.min(MAX_BACKOFF_MS, doubledMs) : retryAfterMs);
+      step.sendAtMs = time.timerMs() + (retryAfterMs < 0 ? backoffMs : retryAfterMs);
       step.failures++;
       failures++;
       note(SagaDetails.Event.FAILED, step.name(), reason);

@@ -14,10 +14,10 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 public abstract class CachingLog implements MessageLog {
 
   private static final int MAX_ATTEMPTS = 5_000;
-  private static final long RACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final Duration RACE_INTERVAL = Duration.ofMillis(1);
 
   private final QueueHeadCache queueHeadCache;
   private final TailCache tail;
@@ -92,7 +92,7 @@ public abstract class CachingLog implements MessageLog {
         throw StorageException.retriable(current.reason(), current.remedy());
       }
       // The queue was trimmed concurrently, and the new bounds are about to be published.
-      LockSupport.parkNanos(RACE_NS);
+      TimeSource.system().sleep(RACE_INTERVAL);
     }
     throw new StorageException.Corrupt(
         "the database has no message at offset " + fromOffset + " of queue " + queue);

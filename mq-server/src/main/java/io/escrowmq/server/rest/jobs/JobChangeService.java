@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +165,7 @@ final class JobChangeService {
                 .formatted(job.name(), String.join(", ", steps)),
             "Start the job, which deletes that state, and apply again. Or give the view or output another name, or apply with --reset.");
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      time.sleep(POLL_INTERVAL);
       steps = revision.stepsWithRemovedState(job);
     }
   }
@@ -252,7 +251,7 @@ final class JobChangeService {
             "Job " + name + " is still stopping",
             "Repeat the request; the job stays paused until then.");
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      time.sleep(POLL_INTERVAL);
     }
   }
 

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -84,7 +83,7 @@ record TrialEventStream(
             ? Optional.of("the trial run has ended at its limit of ten minutes")
             : Optional.empty();
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      time.sleep(POLL_INTERVAL);
       sampler.copyTo(planner);
     }
   }

@@ -1,7 +1,5 @@
 package io.escrowmq.storage.commitlog.coldread;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Threads;
@@ -9,6 +7,7 @@ import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.storage.commitlog.coldread.LoadedRanges.Range;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
@@ -231,7 +229,7 @@ public final class ColdReadLoader implements AutoCloseable {
     long waitNanos = throttled ? budget.reserve(range.sizeBytes()) : 0;
     if (waitNanos > 0) {
       throttledNanos.addAndGet(waitNanos);
-      pause(waitNanos);
+      time.sleep(Duration.ofNanos(waitNanos));
     }
     try {
       if (range.sizeBytes() == WINDOW_BYTES && budget.isLimiting()) {
@@ -246,11 +244,6 @@ public final class ColdReadLoader implements AutoCloseable {
     return load;
   }
 
-  /** Sleeps for the full duration, unlike {@code LockSupport.parkNanos}, which may return early. */
-  private static void pause(long nanos) {
-    new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, NANOSECONDS).join();
-  }
-
   /**
    * Loads a range, and then leaves the disk to the log for a quarter of the load's time. A sync
    * consists of up to four consecutive requests, each of which would otherwise wait behind another
@@ -259,7 +252,7 @@ public final class ColdReadLoader implements AutoCloseable {
   private void runAndYield(Range range, List<Range> evicted, CompletableFuture<Void> load) {
     long start = time.nanos();
     run(range, evicted, load);
-    LockSupport.parkNanos(this, Math.min((time.nanos() - start) / 4, MAX_YIELD_NANOS));
+    time.sleep(Duration.ofNanos(Math.min((time.nanos() - start) / 4, MAX_YIELD_NANOS)));
   }
 
   private void run(Range range, List<Range> evicted, CompletableFuture<Void> load) {

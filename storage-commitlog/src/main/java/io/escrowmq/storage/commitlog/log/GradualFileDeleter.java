@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import java.io.IOException;
@@ -8,8 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -36,7 +37,7 @@ record GradualFileDeleter(Disk disk, StallLog stalls) {
       while (channel.size() > STEP_BYTES && !urgent.getAsBoolean()) {
         channel.truncate(channel.size() - STEP_BYTES);
         stalls.end(StallCause.DELETION, start);
-        LockSupport.parkNanos(this, Math.min(stalls.start() - start, MAX_PAUSE_NANOS));
+        TimeSource.system().sleep(Duration.ofNanos(Math.min(stalls.start() - start, MAX_PAUSE_NANOS)));
         start = stalls.start();
       }
     }

@@ -7,10 +7,10 @@ import io.escrowmq.spi.storage.engine.Threads;
 import io.escrowmq.storage.commitlog.log.SegmentFactory.Pace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -272,6 +272,6 @@ public final class SegmentPreallocator implements AutoCloseable {
       notifyAll();
     }
     onChange.run();
-    LockSupport.parkNanos(this, RETRY_NANOS);
+    time.sleep(Duration.ofNanos(RETRY_NANOS));
   }
 }

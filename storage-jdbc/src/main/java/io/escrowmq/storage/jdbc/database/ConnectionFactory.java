@@ -4,10 +4,10 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
@@ -25,7 +25,7 @@ public final class ConnectionFactory {
   public static final String WRITER = "writer";
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionFactory.class);
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /**
    * How long to retry while the database reports that it is starting or recovering. Recovery after
@@ -170,7 +170,7 @@ public final class ConnectionFactory {
               TimeUnit.MILLISECONDS.toSeconds(timeoutMs),
               SqlFailure.firstLine(e));
         }
-        LockSupport.parkNanos(RETRY_NANOS);
+        time.sleep(RETRY_INTERVAL);
       }
     }
   }

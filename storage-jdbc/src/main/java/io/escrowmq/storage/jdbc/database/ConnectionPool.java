@@ -2,14 +2,14 @@ package io.escrowmq.storage.jdbc.database;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.spi.storage.TimeSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jdbi.v3.core.ConnectionFactory;
 import org.jdbi.v3.core.Handle;
@@ -29,7 +29,7 @@ public final class ConnectionPool implements AutoCloseable {
 
   private static final long CONNECTION_TIMEOUT_MS = 3_000;
   private static final long VALIDATION_TIMEOUT_MS = 1_000;
-  private static final long RECONNECT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(250);
 
   /** How many timeouts a caller waits for a pool's first connection, which may try many hosts. */
   private static final int MAX_INITIAL_WAITS = 20;
@@ -165,7 +165,7 @@ public final class ConnectionPool implements AutoCloseable {
       } finally {
         initializing = false;
       }
-      LockSupport.parkNanos(RECONNECT_NS);
+      TimeSource.system().sleep(RECONNECT_INTERVAL);
     }
   }
 

@@ -3,6 +3,7 @@ package io.escrowmq.storage.jdbc.database;
 import io.escrowmq.spi.storage.SchemaChange;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -40,7 +41,7 @@ public final class IndexUpgrader implements AutoCloseable {
       ". Upgrade all servers first, because earlier releases cannot write to mq_row after the change";
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(2_000, 600_000);
 
   /** A lock timeout or a failover is reported only after this many consecutive failures. */
   private static final int MAX_UNREPORTED_FAILURES = 5;
@@ -163,10 +164,7 @@ public final class IndexUpgrader implements AutoCloseable {
         kind == SqlFailure.RETRY
             || kind == SqlFailure.LOST
             || SqlFailure.isMissingTable(SqlFailure.unwrap(failure));
-    retryAtNs =
-        time.nanos()
-            + Math.min(
-                MAX_BACKOFF.toNanos(), POLL_INTERVAL.toNanos() << Math.min(failures - 1, 10));
+    retryAtNs = time.nanos() + BACKOFF.delay(failures, time.nanos()).toNanos();
     if (temporary && failures <= MAX_UNREPORTED_FAILURES) {
       LOG.info("the update of the indexes will be retried: {}", SqlFailure.firstLine(failure));
     } else {

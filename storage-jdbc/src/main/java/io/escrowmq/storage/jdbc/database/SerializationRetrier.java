@@ -1,8 +1,8 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.sql.SQLException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.JdbiException;
 
 /**
@@ -19,7 +19,7 @@ public final class SerializationRetrier {
    */
   private static final int MAX_ATTEMPTS = 400;
 
-  private static final long MAX_PAUSE_MS = 3;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1, 4);
 
   private SerializationRetrier() {}
 
@@ -51,7 +51,9 @@ public final class SerializationRetrier {
     if (!SqlFailure.isSerializationFailure(failure) || attempt >= MAX_ATTEMPTS) {
       return false;
     }
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(attempt - 1L, MAX_PAUSE_MS)));
+    if (attempt > 1) {
+      BACKOFF.sleep(attempt - 1, TimeSource.system());
+    }
     return true;
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.storage.jdbc.intake;
 
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +127,7 @@ public final class IntakeNotifier {
   }
 
   private static void pause(Duration timeout) {
-    LockSupport.parkNanos(timeout.toNanos());
+    TimeSource.system().sleep(timeout);
   }
 
   private void closeConnection() {

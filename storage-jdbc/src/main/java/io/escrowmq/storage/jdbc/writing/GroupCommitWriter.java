@@ -20,7 +20,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -346,7 +345,7 @@ public final class GroupCommitWriter implements Runnable {
         receiptDispatcher.expire(inDoubt, timeout);
         jobs.take(0).forEach(job -> job.fail(WriteFailures.notWritten(healthTracker.reason())));
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
+      time.sleep(Duration.ofMillis(RECONNECT_MS));
     }
     return session;
   }

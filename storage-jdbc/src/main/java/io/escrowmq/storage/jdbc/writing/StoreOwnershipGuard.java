@@ -4,6 +4,7 @@ import io.escrowmq.database.store.history.CommitMark;
 import io.escrowmq.database.store.history.RewindDetector;
 import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
@@ -12,10 +13,9 @@ import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 
 /**
@@ -222,7 +222,7 @@ public final class StoreOwnershipGuard {
     Newest first = groups.newest();
     Newest newest = first;
     for (int poll = 0; poll < MAX_SILENT_POLLS && !isFree(newest); poll++) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
+      TimeSource.system().sleep(Duration.ofMillis(POLL_INTERVAL_MS));
       newest = SerializationRetrier.withRetries(groups::newest);
       if (newest.number() != first.number() && !isFree(newest)) {
         throw new StoreTakenOverException("the store's current owner is still writing");

@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.CallMessage;
 import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
 import io.escrowmq.storage.raft.library.JvmSignalGuard;
@@ -37,7 +38,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ public final class MemberTransport implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberTransport.class);
   private static final int CONNECT_TIMEOUT_MS = 500;
   private static final int BIND_ATTEMPTS = 30;
-  private static final long BIND_RETRY_NANOS = Duration.ofMillis(100).toNanos();
+  private static final Duration BIND_RETRY_INTERVAL = Duration.ofMillis(100);
   private static final long REFRESH_SECONDS = 5;
   private static final byte DONE = 0;
   private static final byte FAILED = 1;
@@ -107,7 +107,7 @@ public final class MemberTransport implements AutoCloseable {
                   + " storage.raft.members on all servers.",
               e);
         }
-        LockSupport.parkNanos(BIND_RETRY_NANOS);
+        TimeSource.system().sleep(BIND_RETRY_INTERVAL);
       }
     }
     NodeManager.getInstance().addAddress(self);

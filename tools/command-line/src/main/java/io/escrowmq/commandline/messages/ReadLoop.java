@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -18,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class ReadLoop {
 
-  private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   /** Reads one batch of messages and writes it to the output. */
@@ -89,7 +88,7 @@ final class ReadLoop {
         return;
       }
       if (atEnd && !isDone()) {
-        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+        time.sleep(POLL_INTERVAL);
       }
     }
   }

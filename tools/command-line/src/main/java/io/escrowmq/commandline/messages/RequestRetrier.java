@@ -4,9 +4,9 @@ import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.DurationConverter;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
@@ -20,8 +20,7 @@ final class RequestRetrier {
 
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Set<Integer> UNAVAILABLE = Set.of(408, 502, 503, 504);
-  private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
-  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 1_000);
 
   @Option(
       names = "--retry-for",
@@ -41,13 +40,13 @@ final class RequestRetrier {
   <T> T call(Supplier<T> request, Consumer<String> notices) {
     TimeSource time = TimeSource.system();
     long firstFailureNanos = 0;
-    for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
+    for (int attempt = 1; ; attempt++) {
       try {
         T result = request.get();
         answered = true;
         return result;
       } catch (CliException e) {
-        boolean first = pause == FIRST_PAUSE_NANOS;
+        boolean first = attempt == 1;
         firstFailureNanos = first ? time.nanos() : firstFailureNanos;
         Duration failing = Duration.ofNanos(time.nanos() - firstFailureNanos);
         if (!isTemporary(e) || failing.compareTo(Duration.parse(timeout)) >= 0) {
@@ -56,7 +55,7 @@ final class RequestRetrier {
         if (first && e.httpStatus() != TOO_MANY_REQUESTS) {
           notices.accept("mq: " + e.getMessage() + "; retrying");
         }
-        LockSupport.parkNanos(pause);
+        BACKOFF.sleep(attempt, time);
       }
     }
   }

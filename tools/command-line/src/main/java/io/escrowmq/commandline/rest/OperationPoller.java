@@ -2,7 +2,6 @@ package io.escrowmq.commandline.rest;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
@@ -10,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 public final class OperationPoller {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private OperationPoller() {}
 
@@ -26,7 +25,7 @@ public final class OperationPoller {
     long since = time.nanos();
     JsonNode answer = begun;
     while (!isDone.test(answer) && time.nanos() - since < TIMEOUT.toNanos()) {
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+      time.sleep(POLL_INTERVAL);
       answer = api.get(path);
     }
     return answer;

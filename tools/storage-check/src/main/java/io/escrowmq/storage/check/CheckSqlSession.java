@@ -7,9 +7,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.HandleCallback;
 import org.jdbi.v3.core.JdbiException;
@@ -30,7 +30,7 @@ final class CheckSqlSession implements AutoCloseable {
   private static final int NETWORK_TIMEOUT_MS = 120_000;
 
   private static final long RETRY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
-  private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** MariaDB's error codes: no access to the database, wrong password, no access to a table. */
   private static final Set<Integer> DENIED_CODES = Set.of(1044, 1045, 1142);
@@ -156,7 +156,7 @@ final class CheckSqlSession implements AutoCloseable {
         if (!retriable || time.nanos() - began > RETRY_TIMEOUT_NS) {
           throw failed(purpose, SqlFailure.unwrap(e));
         }
-        LockSupport.parkNanos(PAUSE_NS);
+        time.sleep(PAUSE);
       } catch (RuntimeException e) {
         close();
         throw e;

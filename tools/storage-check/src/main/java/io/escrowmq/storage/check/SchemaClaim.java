@@ -3,13 +3,13 @@ package io.escrowmq.storage.check;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +87,7 @@ final class SchemaClaim implements AutoCloseable {
     Optional<Row> seen = read(schema);
     TimeSource time = schema.database().time();
     for (long began = time.nanos(); time.nanos() - began < HEARTBEAT_TIMEOUT_NS; ) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_INTERVAL_MS));
+      time.sleep(Duration.ofMillis(HEARTBEAT_INTERVAL_MS));
       Optional<Row> now = read(schema);
       if (!now.equals(seen)) {
         throw new CliException(

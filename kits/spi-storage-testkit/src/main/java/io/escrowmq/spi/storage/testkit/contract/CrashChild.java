@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.RecordBatchPacker;
 import java.io.DataInputStream;
@@ -35,9 +36,7 @@ import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The program that the crash suite kills. It opens a store and writes the planned batches of each
@@ -56,7 +55,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   static final String PAUSE = "ESCROWMQ_PAUSE";
 
   private static final ReadLimits ONE = new ReadLimits(1, 1);
-  private static final long DISK_FULL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final Duration DISK_FULL_BACKOFF = Duration.ofMillis(10);
 
   /**
    * The state of one writer thread: its permits for in-flight batches, and whether it may continue.
@@ -150,7 +149,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
    */
   private void awaitDiskSpace(WriterState writerState) {
     while (writerState.refused.get() > 0 && !isPaused()) {
-      LockSupport.parkNanos(DISK_FULL_BACKOFF_NANOS);
+      TimeSource.system().sleep(DISK_FULL_BACKOFF);
     }
   }
 
@@ -176,12 +175,12 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   private void retry(WriterState writerState, int index, WriteBatch batch, long nanos) {
-    LockSupport.parkNanos(nanos);
+    TimeSource.system().sleep(Duration.ofNanos(nanos));
     submit(writerState, index, batch);
   }
 
   private void retryWhenFull(WriterState writerState, int index, WriteBatch batch) {
-    LockSupport.parkNanos(DISK_FULL_BACKOFF_NANOS);
+    TimeSource.system().sleep(DISK_FULL_BACKOFF);
     writerState.refused.decrementAndGet();
     submit(writerState, index, batch);
   }
@@ -203,13 +202,13 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
           }
         }
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+      TimeSource.system().sleep(Duration.ofMillis(2));
     }
   }
 
   private void maintain(Random random) {
     while (true) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(150)));
+      TimeSource.system().sleep(Duration.ofMillis(random.nextInt(150)));
       try {
         storage.maintenance().checkpoint();
         if (pause.isEmpty() && random.nextBoolean()) {
