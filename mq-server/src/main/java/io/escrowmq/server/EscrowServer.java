@@ -37,7 +37,8 @@ public class EscrowServer {
     try {
       for (String[] server : List.of(args, WarmUp.replicated(args))) {
         try (ConfigurableApplicationContext context = run(NodeEnvironment.ofMachine(), server)) {
-          WarmUp.runOn(context.getBean(NodeLifecycle.class).require(), context.getBean(TimeSource.class));
+          WarmUp.runOn(
+              context.getBean(NodeLifecycle.class).require(), context.getBean(TimeSource.class));
         }
       }
       return 0;

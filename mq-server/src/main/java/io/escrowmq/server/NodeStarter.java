@@ -68,7 +68,9 @@ final class NodeStarter
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
       WebStartDelay.await(
-          Runtime.getRuntime().availableProcessors(), this::isElected, nodeEnvironment.storage().time());
+          Runtime.getRuntime().availableProcessors(),
+          this::isElected,
+          nodeEnvironment.storage().time());
     }
   }
 

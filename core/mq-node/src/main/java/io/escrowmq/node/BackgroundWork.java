@@ -12,15 +12,42 @@ import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * Starts the parts of a node that have threads or randomness of their own. A deterministic test
- * overrides all methods, and runs the work of these parts step by step.
+ * overrides the methods, and runs the work of these parts step by step.
  */
 public interface BackgroundWork {
   /** Runs all work on background threads, as a server does. */
   BackgroundWork THREADS = new BackgroundWork() {};
+
+  /** A blocking call with a timeout, such as {@code CountDownLatch::await}. */
+  @FunctionalInterface
+  interface TimedWait {
+    boolean await(long timeout, TimeUnit unit) throws InterruptedException;
+  }
+
+  default Thread startThread(String name, Runnable task) {
+    return Thread.ofPlatform().daemon().name(name).start(task);
+  }
+
+  /** Returns whether the wait succeeded in time. An interrupt ends the wait and stays set. */
+  default boolean await(TimedWait wait, Duration timeout) {
+    try {
+      return wait.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Like {@link #await}, for the end of a thread. */
+  default boolean join(Thread thread, Duration timeout) {
+    return await((time, unit) -> thread.join(Duration.ofNanos(unit.toNanos(time))), timeout);
+  }
 
   default RandomBytesSource random() {
     return RandomBytesSource.system();

@@ -73,19 +73,22 @@ public final class ClusterServer implements RunningServer {
       NodeSettings settings,
       ClusterSettings cluster,
       NodeEnvironment environment,
+      BackgroundWork background,
       SharedStore store) {
     this.settings = settings;
     this.cluster = cluster;
     this.context = environment.storage();
     this.store = store;
     this.protocols = ProviderRegistry.installed().protocols();
-    this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
+    this.leaseManager =
+        new ShardLeaseManager(cluster, store, context.time(), background, this::openShard);
     this.routes =
         new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
     this.shardNodeOpener =
         new ShardNodeOpener(
             cluster,
             environment,
+            background,
             store,
             routes,
             protocols,
@@ -119,10 +122,20 @@ public final class ClusterServer implements RunningServer {
                     "escrowmq.cluster.shards=" + cluster.shards(),
                     "a store of the engine " + engine.id() + " can be used by only one server",
                     "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0."));
-    ClusterServer server = new ClusterServer(settings, cluster, environment, store);
+    return start(settings, cluster, environment, BackgroundWork.THREADS, store);
+  }
+
+  /** Starts a server on a connected store, which the server then owns. For deterministic tests. */
+  public static ClusterServer start(
+      NodeSettings settings,
+      ClusterSettings cluster,
+      NodeEnvironment environment,
+      BackgroundWork background,
+      SharedStore store) {
+    ClusterServer server = new ClusterServer(settings, cluster, environment, background, store);
     boolean complete = false;
     try {
-      server.listen();
+      server.listen(background);
       complete = true;
       return server;
     } finally {
@@ -132,7 +145,7 @@ public final class ClusterServer implements RunningServer {
     }
   }
 
-  private void listen() {
+  private void listen(BackgroundWork background) {
     NodeBootstrap bootstrap =
         new NodeBootstrap(settings.withProtocols(cluster.nameServerOptions()), context);
     DevicePlace devices =
@@ -144,8 +157,8 @@ public final class ClusterServer implements RunningServer {
     bootstrap.open(
         settings.storageType(),
         () -> {
-          StartupRetry.run(
-              () -> leaseManager.unreadableShards().start(this::shards, cluster.lease()));
+          StartupRetry.run(() ->
+              leaseManager.unreadableShards().start(background, this::shards, cluster.lease()));
           StartupRetry.run(this::requireKeys);
           String address = StoredAddresses.text(nameServerAddress());
           if (!nameServerAddress().equals(NO_ADDRESS)) {

@@ -56,6 +56,7 @@ public final class EscrowNode implements RunningServer {
 
   private final NodeSettings settings;
   private final TimeSource time;
+  private final BackgroundWork background;
   private final Storage storage;
   private final MessageBroker broker;
   private final List<RunningProtocol> protocols;
@@ -66,11 +67,13 @@ public final class EscrowNode implements RunningServer {
   EscrowNode(
       NodeSettings settings,
       TimeSource time,
+      BackgroundWork background,
       Storage storage,
       MessageBroker broker,
       List<RunningProtocol> protocols) {
     this.settings = settings;
     this.time = time;
+    this.background = background;
     this.storage = storage;
     this.broker = broker;
     this.protocols = List.copyOf(protocols);
@@ -262,7 +265,7 @@ public final class EscrowNode implements RunningServer {
 
   /** Waits until a closing node has released its ports. Returns false on a timeout. */
   boolean awaitListenersClosed(Duration timeout) {
-    return ShutdownDeadline.await(listenersClosed, timeout);
+    return background.await(listenersClosed::await, timeout);
   }
 
   private void shutDown(Duration grace) {
@@ -274,11 +277,13 @@ public final class EscrowNode implements RunningServer {
       ShutdownDeadline deadline = new ShutdownDeadline(time, grace);
       inParallel("drain", deadline, protocol -> protocol.drain(deadline.remaining()));
       boolean _ =
-          ShutdownStep.start("broker drain", () -> drainBroker(deadline))
+          ShutdownStep.start(background, "broker drain", () -> drainBroker(deadline))
               .await(deadline.stepTimeout());
       inParallel("close", deadline, ProtocolServer::close);
       listenersClosed.countDown();
-      boolean _ = ShutdownStep.start("broker close", broker::close).await(deadline.stepTimeout());
+      boolean _ =
+          ShutdownStep.start(background, "broker close", broker::close)
+              .await(deadline.stepTimeout());
       closeStorage(deadline);
     } finally {
       listenersClosed.countDown();
@@ -291,7 +296,7 @@ public final class EscrowNode implements RunningServer {
     protocols.stream()
         .map(protocol ->
             ShutdownStep.start(
-                protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
+                background, protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
         .toList()
         .forEach(step -> {
           boolean _ = step.await(deadline.stepTimeout());
@@ -305,7 +310,8 @@ public final class EscrowNode implements RunningServer {
   }
 
   private void closeStorage(ShutdownDeadline deadline) {
-    if (ShutdownStep.start("store close", storage::close).await(deadline.stepTimeout())) {
+    if (ShutdownStep.start(background, "store close", storage::close)
+        .await(deadline.stepTimeout())) {
       log.info("store closed: {}", settings.storage().directory());
     } else {
       log.error(
@@ -317,7 +323,7 @@ public final class EscrowNode implements RunningServer {
   private void awaitClosed() {
     Duration timeout =
         settings.shutdownGrace().plus(ShutdownDeadline.SLACK.multipliedBy(SHUTDOWN_STEPS));
-    if (!ShutdownDeadline.await(closed, timeout)) {
+    if (!background.await(closed::await, timeout)) {
       log.warn("another thread is still closing the node");
     }
   }

@@ -123,7 +123,7 @@ final class NodeBootstrap {
       background.startLinks(settings.site(), broker, context.time());
       new ArchiveOpener(settings, context.time(), background).start(storage, broker);
       complete = true;
-      return new EscrowNode(settings, context.time(), storage, broker, running);
+      return new EscrowNode(settings, context.time(), background, storage, broker, running);
     } finally {
       if (!complete) {
         closeStarted();

@@ -53,7 +53,7 @@ public final class NodeReloader implements AutoCloseable {
 
   private void run() {
     try {
-      while (!ShutdownDeadline.await(closing, POLL_INTERVAL)) {
+      while (!BackgroundWork.THREADS.await(closing::await, POLL_INTERVAL)) {
         EscrowNode current = node;
         if (current != null && current.needsReload()) {
           reload(current);
@@ -71,7 +71,7 @@ public final class NodeReloader implements AutoCloseable {
     stale.close();
     failure = "";
     Duration pause = Duration.ZERO;
-    while (!ShutdownDeadline.await(closing, pause) && !tryStart(settings)) {
+    while (!BackgroundWork.THREADS.await(closing::await, pause) && !tryStart(settings)) {
       pause = RETRY_INTERVAL;
     }
   }
@@ -101,7 +101,7 @@ public final class NodeReloader implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    if (!ShutdownDeadline.await(ended, shutdownGrace.plus(ShutdownDeadline.SLACK))) {
+    if (!BackgroundWork.THREADS.await(ended::await, shutdownGrace.plus(ShutdownDeadline.SLACK))) {
       log.warn("the reload is still waiting for the database; the server stops without it");
     }
     node().ifPresent(EscrowNode::close);

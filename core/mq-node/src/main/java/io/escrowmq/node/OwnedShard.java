@@ -67,8 +67,8 @@ final class OwnedShard {
    * Waits until the node has released its ports. A node that is still starting is awaited first, so
    * the wait can take twice the timeout.
    */
-  boolean awaitListenersClosed(Duration timeout) {
-    if (!ShutdownDeadline.await(opened, timeout)) {
+  boolean awaitListenersClosed(BackgroundWork background, Duration timeout) {
+    if (!background.await(opened::await, timeout)) {
       return false;
     }
     EscrowNode served = node;

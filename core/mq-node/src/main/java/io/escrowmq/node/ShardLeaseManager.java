@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +29,7 @@ final class ShardLeaseManager {
 
   private static final Logger log = LoggerFactory.getLogger(ShardLeaseManager.class);
   private static final int ROUNDS_PER_LEASE = 6;
+  private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * The time within which the node of a lost shard releases its ports, unless a component hangs.
@@ -45,6 +45,7 @@ final class ShardLeaseManager {
   private final ClusterSettings settings;
   private final SharedStore store;
   private final TimeSource time;
+  private final BackgroundWork background;
   private final ShardOpener opener;
   private final ShardPlacement placement;
 
@@ -63,8 +64,12 @@ final class ShardLeaseManager {
   private volatile Phase phase = Phase.RUNNING;
 
   ShardLeaseManager(
-      ClusterSettings settings, SharedStore store, TimeSource time, ShardOpener opener) {
-    this(settings, store, time, opener, RoutePropagationTracker.CLIENT_ROUTE_REFRESH);
+      ClusterSettings settings,
+      SharedStore store,
+      TimeSource time,
+      BackgroundWork background,
+      ShardOpener opener) {
+    this(settings, store, time, background, opener, RoutePropagationTracker.CLIENT_ROUTE_REFRESH);
   }
 
   /**
@@ -75,6 +80,7 @@ final class ShardLeaseManager {
       ClusterSettings settings,
       SharedStore store,
       TimeSource time,
+      BackgroundWork background,
       ShardOpener opener,
       Duration clientRouteRefresh) {
     this.settings = settings;
@@ -86,6 +92,7 @@ final class ShardLeaseManager {
             ROUNDS_PER_LEASE);
     this.store = store;
     this.time = time;
+    this.background = background;
     this.opener = opener;
     this.backoff = new ShardOpenBackoff(settings, store, time);
     this.self = new ServerState(settings.serverName(), "", "", true);
@@ -133,9 +140,9 @@ final class ShardLeaseManager {
   void start(String address) {
     self = new ServerState(settings.serverName(), address, "", true);
     List<Thread> opening = runRound();
-    opening.forEach(ShardLeaseManager::join);
+    opening.forEach(thread -> background.join(thread, OPEN_TIMEOUT));
     runRoundSafely();
-    Thread.ofPlatform().daemon().name("shard-keeper").start(this::runLoop);
+    background.startThread("shard-keeper", this::runLoop);
   }
 
   /** Announces the address of this server's admin API to the other servers. */
@@ -162,14 +169,13 @@ final class ShardLeaseManager {
         .values()
         .forEach(
             shard -> closing.add(shard.isLost() ? abandon(shard) : closeAndRelease(shard, "stop")));
-    closing.forEach(thread -> join(thread, grace.plus(ShutdownDeadline.SLACK.multipliedBy(2))));
+    closing.forEach(
+        thread -> background.join(thread, grace.plus(ShutdownDeadline.SLACK.multipliedBy(2))));
     phase = Phase.STOPPED;
     wakeUp.release();
     try {
-      boolean _ = ended.await(settings.lease().toMillis(), TimeUnit.MILLISECONDS);
+      boolean _ = background.await(ended::await, settings.lease());
       store.register().leave(settings.serverName());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (StorageException e) {
       log.info(
           "could not deregister; the other servers will notice when the lease expires: {}",
@@ -180,13 +186,11 @@ final class ShardLeaseManager {
   private void runLoop() {
     long pauseMs = Math.max(100, settings.lease().toMillis() / ROUNDS_PER_LEASE);
     try {
-      while (phase != Phase.STOPPED) {
-        boolean _ = wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+      while (phase != Phase.STOPPED && !Thread.currentThread().isInterrupted()) {
+        boolean _ = background.await(wakeUp::tryAcquire, Duration.ofMillis(pauseMs));
         wakeUp.drainPermits();
         runRoundSafely();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
       ended.countDown();
     }
@@ -373,7 +377,7 @@ final class ShardLeaseManager {
         shard,
         "open",
         () -> {
-          if (before != null && !before.awaitListenersClosed(PREVIOUS_NODE_TIMEOUT)) {
+          if (before != null && !before.awaitListenersClosed(background, PREVIOUS_NODE_TIMEOUT)) {
             log.warn(
                 "the previous node of shard {} has not stopped and may keep its port, so"
                     + " clients may have to look up a new port",
@@ -450,8 +454,8 @@ final class ShardLeaseManager {
         });
   }
 
-  private static Thread startThread(OwnedShard shard, String action, Runnable task) {
-    return Thread.ofPlatform().daemon().name("shard-" + shard.shard() + "-" + action).start(task);
+  private Thread startThread(OwnedShard shard, String action, Runnable task) {
+    return background.startThread("shard-" + shard.shard() + "-" + action, task);
   }
 
   private void release(OwnedShard shard) {
@@ -462,18 +466,6 @@ final class ShardLeaseManager {
           "could not release shard {}; it becomes free when its lease expires: {}",
           shard.shard(),
           e.getMessage());
-    }
-  }
-
-  private static void join(Thread thread) {
-    join(thread, Duration.ofMinutes(10));
-  }
-
-  private static void join(Thread thread, Duration timeout) {
-    try {
-      boolean _ = thread.join(timeout);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

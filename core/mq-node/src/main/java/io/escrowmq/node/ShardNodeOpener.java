@@ -17,6 +17,7 @@ final class ShardNodeOpener {
 
   private final ClusterSettings cluster;
   private final NodeEnvironment environment;
+  private final BackgroundWork background;
   private final SharedStore store;
   private final ClusterRoutes routes;
   private final List<ProtocolProvider> protocols;
@@ -29,12 +30,14 @@ final class ShardNodeOpener {
   ShardNodeOpener(
       ClusterSettings cluster,
       NodeEnvironment environment,
+      BackgroundWork background,
       SharedStore store,
       ClusterRoutes routes,
       List<ProtocolProvider> protocols,
       SharedSettingsCheck sharedSettingsCheck) {
     this.cluster = cluster;
     this.environment = environment;
+    this.background = background;
     this.store = store;
     this.routes = routes;
     this.protocols = protocols;
@@ -65,7 +68,7 @@ final class ShardNodeOpener {
     NodeBootstrap bootstrap =
         new NodeBootstrap(
             node,
-            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)));
+            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)), background);
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = node.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =

@@ -2,8 +2,6 @@ package io.escrowmq.node;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** The deadline of a graceful shutdown. */
 final class ShutdownDeadline {
@@ -17,16 +15,6 @@ final class ShutdownDeadline {
   ShutdownDeadline(TimeSource time, Duration grace) {
     this.time = time;
     this.endNanos = time.nanos() + grace.toNanos();
-  }
-
-  /** Returns whether the latch opened in time. An interrupt ends the wait and stays set. */
-  static boolean await(CountDownLatch latch, Duration timeout) {
-    try {
-      return latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 
   /** Returns the remaining time, at least zero. */

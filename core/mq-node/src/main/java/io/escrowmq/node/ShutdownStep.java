@@ -17,16 +17,17 @@ final class ShutdownStep {
   /** Enough stack frames to show where a thread is blocked. */
   private static final int SHOWN_FRAMES = 6;
 
+  private final BackgroundWork background;
   private final String name;
   private final Thread thread;
 
-  private ShutdownStep(String name, Runnable action) {
+  private ShutdownStep(BackgroundWork background, String name, Runnable action) {
+    this.background = background;
     this.name = name;
     this.thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("close-" + name.replace(' ', '-'))
-            .start(() -> {
+        background.startThread(
+            "close-" + name.replace(' ', '-'),
+            () -> {
               try {
                 action.run();
               } catch (RuntimeException e) {
@@ -35,18 +36,16 @@ final class ShutdownStep {
             });
   }
 
-  static ShutdownStep start(String name, Runnable action) {
-    return new ShutdownStep(name, action);
+  static ShutdownStep start(BackgroundWork background, String name, Runnable action) {
+    return new ShutdownStep(background, name, action);
   }
 
   /** Waits for the step. On a timeout, logs the step's stack trace and returns false. */
   boolean await(Duration timeout) {
-    try {
-      if (thread.join(timeout)) {
-        return true;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (background.join(thread, timeout)) {
+      return true;
+    }
+    if (Thread.currentThread().isInterrupted()) {
       return false;
     }
     log.warn(

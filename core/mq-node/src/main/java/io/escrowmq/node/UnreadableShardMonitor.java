@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,7 @@ final class UnreadableShardMonitor implements AutoCloseable {
    * Begins to watch the given shards. Throws if a shard of a database is already unreadable. A
    * member of a replicated store starts nevertheless, because the others may need its vote.
    */
-  void start(Supplier<List<ShardState>> shards, Duration interval) {
+  void start(BackgroundWork background, Supplier<List<ShardState>> shards, Duration interval) {
     if (!store.placesShards()) {
       check(store.leases().shards());
     }
@@ -43,7 +42,7 @@ final class UnreadableShardMonitor implements AutoCloseable {
     if (refusal.isPresent()) {
       throw StorageException.fatal(refusal.get(), StoreFeatures.REMEDY);
     }
-    Thread.ofPlatform().daemon().name("shard-features").start(() -> watch(shards, interval));
+    background.startThread("shard-features", () -> watch(background, shards, interval));
   }
 
   boolean isUnreadable(int shard) {
@@ -55,13 +54,10 @@ final class UnreadableShardMonitor implements AutoCloseable {
     return refusals.values().stream().findFirst();
   }
 
-  private void watch(Supplier<List<ShardState>> shards, Duration interval) {
-    try {
-      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-        check(shards.get());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void watch(
+      BackgroundWork background, Supplier<List<ShardState>> shards, Duration interval) {
+    while (!background.await(closed::await, interval) && !Thread.currentThread().isInterrupted()) {
+      check(shards.get());
     }
   }
 

@@ -47,6 +47,7 @@ final class ShardFencingTest {
         new ShardNodeOpener(
             settings,
             NodeEnvironment.of(new StorageContext(time, Disk.real())),
+            BackgroundWork.THREADS,
             store,
             new ClusterRoutes(settings, store, time, _ -> null, () -> manager.view()),
             List.of(),
@@ -56,6 +57,7 @@ final class ShardFencingTest {
             settings,
             store,
             time,
+            BackgroundWork.THREADS,
             shard -> {
               EscrowNode node = opener.open(shard);
               nodes.add(node);

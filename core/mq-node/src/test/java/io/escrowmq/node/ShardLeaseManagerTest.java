@@ -302,7 +302,8 @@ final class ShardLeaseManagerTest {
     ClusterSettings settings =
         new ClusterSettings(
             SHARDS, name, LEASE, (_, _) -> NodeSettings.defaults(directory), Map.of());
-    ShardLeaseManager keeper = new ShardLeaseManager(settings, store, time, opener, Duration.ZERO);
+    ShardLeaseManager keeper =
+        new ShardLeaseManager(settings, store, time, BackgroundWork.THREADS, opener, Duration.ZERO);
     keepers.add(keeper);
     return keeper;
   }

@@ -45,9 +45,7 @@ final class DelayReleaser {
    */
   private static final int MAX_REFUSED = 20_000;
 
-  /**
-   * A queue's first refused message keeps its place up to this pause, in case the cause is brief.
-   */
+  /** A queue's first refused message keeps its place this often, in case the cause is brief. */
   private static final int MAX_FAILURES_IN_ORDER = 3;
 
   private final Storage storage;

@@ -37,7 +37,8 @@ record GradualFileDeleter(Disk disk, StallLog stalls) {
       while (channel.size() > STEP_BYTES && !urgent.getAsBoolean()) {
         channel.truncate(channel.size() - STEP_BYTES);
         stalls.end(StallCause.DELETION, start);
-        TimeSource.system().sleep(Duration.ofNanos(Math.min(stalls.start() - start, MAX_PAUSE_NANOS)));
+        TimeSource.system()
+            .sleep(Duration.ofNanos(Math.min(stalls.start() - start, MAX_PAUSE_NANOS)));
         start = stalls.start();
       }
     }
