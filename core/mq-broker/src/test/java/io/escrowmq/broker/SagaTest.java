@@ -205,6 +205,21 @@ final class SagaTest {
   }
 
   @Test
+  void sagasThatFailTogetherAreRetriedAtDifferentTimes() {
+    for (int saga = 0; saga < 60; saga++) {
+      start("t-" + saga);
+    }
+    for (int saga = 0; saga < 60; saga++) {
+      fixture.send(SagaDesk.TOPIC, answerTo("flight", saga, "\"failed\":\"deadlock\""));
+    }
+
+    fixture.pass(Duration.ofMillis(875));
+    assertThat(asked("flight")).hasSizeBetween(61, 119);
+    fixture.pass(Duration.ofMillis(500));
+    assertThat(asked("flight")).hasSize(120);
+  }
+
+  @Test
   void failuresAreRetriedEverMoreSlowlyUntilTheSagaIsParked() {
     String id = start("t-1");
     done("flight", "hotel", "pay");
@@ -212,9 +227,9 @@ final class SagaTest {
       int sent = asked("mail").size();
       answer("mail", "\"refused\":\"counts as a failure\"");
       answer("mail", "\"failed\":\"the same attempt\"");
-      fixture.pass(Duration.ofSeconds(pauseSeconds).minusMillis(1));
+      fixture.pass(Duration.ofMillis(750 * pauseSeconds - 1));
       assertThat(asked("mail")).hasSize(sent);
-      fixture.pass(Duration.ofMillis(300));
+      fixture.pass(Duration.ofMillis(250 * pauseSeconds + 300));
       assertThat(asked("mail")).hasSize(sent + 1);
     }
     assertThat(List.of(figure("failing"), figure("step-failures-total"))).containsExactly(1L, 10L);

@@ -41,7 +41,7 @@ final class SagaRowCodecTest {
                     "down",
                     false,
                     "",
-                    new SagaInputMessage.Options(0, -1, "", "")));
+                    new SagaInputMessage.Options(0, 1_000, "", "")));
     var _ =
         new OperatorActions(
                 new SagaStateMachine(sagaInstance, payloadStore, SagaTime.at(2_500)),
