@@ -68,7 +68,8 @@ final class ShardNodeOpener {
     NodeBootstrap bootstrap =
         new NodeBootstrap(
             node,
-            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)), background);
+            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)),
+            background);
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = node.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =

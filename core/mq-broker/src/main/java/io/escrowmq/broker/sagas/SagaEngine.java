@@ -53,6 +53,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   private static final int MAX_ROWS_PER_SCAN = 256;
   private static final int MAX_CATCH_UP_BATCHES = 100;
   private static final long POLL_INTERVAL_MS = 250;
+  private static final long MIN_POLL_INTERVAL_MS = 25;
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   private final Storage storage;
@@ -166,11 +167,15 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   }
 
   private void schedulePoll() {
+    // Fixed ticks would gather the retries that jitter has spread.
+    long dueInMs = metrics.nextTimerMs - clock.timerMs();
+    long delayMs =
+        failing ? POLL_INTERVAL_MS : Math.clamp(dueInMs, MIN_POLL_INTERVAL_MS, POLL_INTERVAL_MS);
     var _ =
         runtime
             .scheduler()
             .after(
-                POLL_INTERVAL_MS,
+                delayMs,
                 () -> {
                   if (!closed) {
                     if (failing || metrics.nextTimerMs <= clock.timerMs() || mustSaveClock()) {
