@@ -6,6 +6,7 @@ import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeRowConverter;
+import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
@@ -114,6 +115,8 @@ final class BrokerComponents {
             outboxes,
             reading.pullService,
             deviceSupport,
+            core.topicManager().layouts(),
+            reading.checks.resizeGate(),
             core.quotas().manager());
     queueWatchers =
         features.stream()
@@ -310,6 +313,10 @@ final class BrokerComponents {
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",
         core.authority().userTable()::applyKeys);
+    periodicTaskRunner.every(
+        TopicLayouts.UPDATE_INTERVAL_MS,
+        "updating resized topics",
+        core.topicManager().layouts()::update);
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",

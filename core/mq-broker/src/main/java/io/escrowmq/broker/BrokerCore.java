@@ -89,7 +89,7 @@ public record BrokerCore(
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit, time);
     BrokerCounters counters = new BrokerCounters(time, storage.maintenance().stalls());
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
-    TopicManager topicManager = loadTopics(storage, writes, settings, table, audit);
+    TopicManager topicManager = loadTopics(storage, runtime, writes, settings, table, audit);
     var producers = producers(settings, storage, time, idGenerator, authority, topicManager);
     MembershipService.Registry registry = registry(settings, table, runtime, producers);
     var rescheduler = new DelayRescheduler(storage, runtime, DeliveryTimes.by(settings), table);
@@ -269,12 +269,14 @@ public record BrokerCore(
 
   private static TopicManager loadTopics(
       BlockStorage storage,
+      BrokerRuntime runtime,
       BrokerWrites writes,
       BrokerSettings settings,
       GroupTable groups,
       StoredAuditLog audit) {
     return new TopicManager(
         storage,
+        runtime,
         writes.fence(),
         settings,
         groups::contains,

@@ -3,10 +3,12 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
 import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.DeliveryHorizon;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.pop.PopService;
@@ -40,12 +42,20 @@ public final class ReadComponents {
             new GroupRateLimiter(time),
             readsAsStream,
             core.admissionControl(),
-            core.counters());
+            core.counters(),
+            new ResizeGate(
+                core.topicManager().layouts(),
+                core.storage().tables(),
+                core.runtime(),
+                OffsetTable::storedIn));
     startOffsets =
         new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
     deliveries = new DeliveryTracker(time);
     pullService = createPullService(redelivery);
     core.offsets().setListener(pullService.changes());
+    checks
+        .resizeGate()
+        .setListener(topic -> core.topicManager().readQueues(topic).forEach(pullService::appended));
     membershipService =
         new MembershipService(core.registry(), core.topicManager(), filters, startOffsets);
     offsetService = createOffsetService();

@@ -29,7 +29,8 @@ public record StoreFeatures(Map<String, String> descriptions) {
    * The features of this release. Tables that every release with this check knows need no entry.
    * Never remove an entry. {@code StoredFormatsTest} fails if one is missing.
    */
-  public static final StoreFeatures CURRENT = new StoreFeatures(Map.of());
+  public static final StoreFeatures CURRENT =
+      new StoreFeatures(Map.of("topic-layouts", "the queue ends of resized topics"));
 
   /** The declarations: the key is a feature's table, and the value is its description. */
   public static final String TABLE = "store-features";

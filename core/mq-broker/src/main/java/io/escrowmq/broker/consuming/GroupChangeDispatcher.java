@@ -1,5 +1,6 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.CommitSource;
@@ -28,13 +29,16 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   private final PullWaiters pulls;
   private final PopService pops;
   private final DeliveryTracker deliveries;
+  private final ResizeGate resizeGate;
 
   GroupChangeDispatcher(
       ConsumerGroups consumers,
       OffsetResetFences fences,
       PullWaiters pulls,
       PopService pops,
-      DeliveryTracker deliveries) {
+      DeliveryTracker deliveries,
+      ResizeGate resizeGate) {
+    this.resizeGate = resizeGate;
     this.consumers = consumers;
     this.fences = fences;
     this.staleCommits = new StaleCommitFilter(consumers);
@@ -58,6 +62,7 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   @Override
   public void onOffsetsDeleted(String group) {
     fences.remove(group);
+    resizeGate.forget(group);
     staleCommits.remove(group);
     pops.onOffsetsDeleted(group);
   }
@@ -65,6 +70,7 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   @Override
   public void onReset(String group, Map<QueueId, Long> offsets) {
     fences.add(group, offsets);
+    resizeGate.forget(group);
     staleCommits.remove(group);
     offsets.keySet().forEach(queue -> deliveries.remove(group, queue));
   }

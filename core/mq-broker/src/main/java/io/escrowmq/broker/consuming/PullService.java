@@ -32,7 +32,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.ArrayList;
@@ -58,11 +57,6 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
    */
   private static final int MAX_READS = 16;
 
-  private static final int FILTERED_READ_MESSAGES = 1024;
-
-  /** The message limit of a pull that accepts record batches. The byte limit applies as usual. */
-  private static final int MAX_BATCHED_MESSAGES = 32_768;
-
   /**
    * After this time a pull returns the messages found so far, so that an expensive filter cannot
    * monopolize the server.
@@ -80,6 +74,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private final QueueLocks locks;
   private final PopService popService;
   private final BrokerSettings settings;
+  private final PullLimits pullLimits;
   private final PullWaiters waiters;
   private final RewindGuard rewindGuard;
   private final OffsetResetFences fences;
@@ -109,12 +104,14 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     this.locks = new QueueLocks(runtime.time(), settings.timings().lockLease());
     this.popService = popService;
     this.settings = settings;
+    this.pullLimits = new PullLimits(checks, locks, settings.limits());
     this.waiters =
         new PullWaiters(
-            storage, runtime, checks, settings.limits().maxWaitingPulls(), this::resume);
+            storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);
     this.fences = new OffsetResetFences(registry.consumers(), offsets, runtime.time());
     this.changes =
-        new GroupChangeDispatcher(registry.consumers(), fences, waiters, popService, deliveries);
+        new GroupChangeDispatcher(
+            registry.consumers(), fences, waiters, popService, deliveries, checks.resizeGate());
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
@@ -362,7 +359,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
    */
   private void serve(PendingPull pull) {
     try {
-      if (checks.isPaused(pull.request.consumerGroup())) {
+      if (pullLimits.isHeld(pull)) {
         parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
         return;
       }
@@ -374,7 +371,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
           return;
         }
         bounds = seen;
-        if (pull.nextOffset >= seen.max()) {
+        if (pull.nextOffset >= seen.max() || pullLimits.isHeld(pull)) {
           parkOrTimeOut(pull, seen);
           return;
         }
@@ -391,8 +388,10 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     MessageBatch batch =
         // A filter needs each message, so only an unfiltered pull gets the batches as stored.
         pull.recordBatches && pull.filter.matchesAll()
-            ? storage.log().readRecordBatches(pull.request.queue(), offset, limitsOf(pull))
-            : storage.log().read(pull.request.queue(), offset, limitsOf(pull));
+            ? storage
+                .log()
+                .readRecordBatches(pull.request.queue(), offset, pullLimits.readLimits(pull))
+            : storage.log().read(pull.request.queue(), offset, pullLimits.readLimits(pull));
     boolean handedOver = false;
     try {
       QueueBounds bounds = batch.bounds();
@@ -402,11 +401,12 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, nearest, bounds);
         return null;
       }
-      if (batch.messages().isEmpty()) {
+      List<Message> readable = pullLimits.readable(pull, batch.messages());
+      if (readable.isEmpty()) {
         changes.served(pull.request, offset);
         return bounds;
       }
-      FilterResult filterResult = applyFilter(pull, batch.messages(), stopNanos);
+      FilterResult filterResult = applyFilter(pull, readable, stopNanos);
       changes.served(pull.request, filterResult.nextOffset());
       fences.served(pull.request, filterResult.nextOffset());
       rewindGuard.served(
@@ -440,7 +440,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     if (pull.filter.matchesAll()) {
       return new FilterResult(messages, end);
     }
-    int max = maxMessages(pull);
+    int max = pullLimits.maxMessages(pull);
     List<Message> matching = new ArrayList<>();
     for (Message message : messages) {
       if (pull.filter.matches(message)) {
@@ -458,30 +458,11 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   }
 
   private void parkOrTimeOut(PendingPull pull, QueueBounds bounds) {
-    if (pull.remainingNanos(runtime.time()) <= 0) {
+    if (pull.remainingNanos(runtime.time()) <= 0 || pullLimits.mustCommit(pull)) {
       pull.timedOut(bounds);
     } else {
       waiters.park(pull);
     }
-  }
-
-  private ReadLimits limitsOf(PendingPull pull) {
-    BrokerSettings.Limits limits = settings.limits();
-    int requestedBytes = pull.request.maxBytes();
-    int bytes =
-        requestedBytes == Integer.MAX_VALUE
-            ? limits.pullBytes()
-            : Math.clamp(requestedBytes, 1, limits.maxPullBytes());
-    return pull.filter.matchesAll()
-        ? new ReadLimits(maxMessages(pull), bytes)
-        : new ReadLimits(FILTERED_READ_MESSAGES, bytes);
-  }
-
-  private int maxMessages(PendingPull pull) {
-    int limit = settings.limits().maxPullMessages();
-    boolean batches = pull.recordBatches && pull.filter.matchesAll();
-    return Math.clamp(
-        pull.request.maxMessages(), 1, batches ? Math.max(limit, MAX_BATCHED_MESSAGES) : limit);
   }
 
   private void count(PendingPull pull, FilterResult result) {

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PullRequest;
@@ -25,7 +24,7 @@ final class PullWaiters {
 
   private final Storage storage;
   private final BrokerRuntime runtime;
-  private final ReadChecks checks;
+  private final PullLimits limits;
   private final int maxWaiting;
   private final Consumer<PendingPull> resume;
   private final Map<QueueId, List<PendingPull>> waiting = new ConcurrentHashMap<>();
@@ -38,12 +37,12 @@ final class PullWaiters {
   PullWaiters(
       Storage storage,
       BrokerRuntime runtime,
-      ReadChecks checks,
+      PullLimits limits,
       int maxWaiting,
       Consumer<PendingPull> resume) {
     this.storage = storage;
     this.runtime = runtime;
-    this.checks = checks;
+    this.limits = limits;
     this.maxWaiting = maxWaiting;
     this.resume = resume;
   }
@@ -71,8 +70,7 @@ final class PullWaiters {
     // would not have woken this pull.
     if (closed) {
       unpark(pull, this::respondEmpty);
-    } else if (!checks.isPaused(pull.request.consumerGroup())
-        && storage.log().bounds(queue).max() > pull.nextOffset) {
+    } else if (!limits.isHeld(pull) && storage.log().bounds(queue).max() > pull.nextOffset) {
       unpark(pull, resume);
     }
   }

@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -315,6 +316,12 @@ public final class OffsetTable implements AutoCloseable {
   /** Like {@link #all()}, without the offsets that are not written yet. */
   public Map<String, Map<QueueId, Long>> stored() {
     return read(Bytes.EMPTY, Map.of());
+  }
+
+  /** Returns a group's offsets in a topic from the tables of any shard. */
+  public static Map<QueueId, Long> storedIn(Tables tables, String group, String topic) {
+    List<TableRow> rows = TableScan.all(tables, TABLE, Bytes.utf8(group + "@" + topic + "@"));
+    return byGroup(rows.stream(), Map.of()).getOrDefault(group, Map.of());
   }
 
   /** Must be called before the scan, or an offset that is written in between would be missed. */

@@ -23,6 +23,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.tx.DecisionLoop;
 import io.escrowmq.tx.DecisionLoop.Step;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
 
   @Override
   public CompletionStage<OutboxPosition> claim(OutboxLease lease) {
-    return decide(lease, row -> claim(lease, row));
+    return decide(lease, writer::writeAndWait, row -> claim(lease, row));
   }
 
   private Step<OutboxPosition> claim(OutboxLease lease, PositionRow row) {
@@ -106,7 +107,17 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
 
   @Override
   public CompletionStage<OutboxAppendResult> append(OutboxBatch batch) {
-    return decide(batch.lease(), row -> append(batch, row));
+    return decide(batch.lease(), write -> writeFenced(batch, write), row -> append(batch, row));
+  }
+
+  /** A resize since the admission fails the request, and the relay sends the batch again. */
+  private WriteReceipt writeFenced(OutboxBatch batch, WriteBatch write) {
+    return BrokerExceptions.await(
+        admission
+            .fence()
+            .guard(
+                batch.messages(),
+                () -> CompletableFuture.completedFuture(writer.writeAndWait(write))));
   }
 
   private Step<OutboxAppendResult> append(OutboxBatch batch, PositionRow row) {
@@ -150,6 +161,12 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     StickyQueueSelector queues = new StickyQueueSelector(admission);
     for (int i = 0; i < messages.size(); i++) {
       SendRequest message = messages.get(i);
+      try {
+        admission.fence().check(message);
+      } catch (BrokerException e) {
+        refusals.add(new Refusal(i, false, e.describe()));
+        continue;
+      }
       boolean staleRoute = false;
       try {
         OutboxChecks.checkMessage(message);
@@ -221,11 +238,12 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     relays.wakeAll();
   }
 
-  private <R> CompletionStage<R> decide(OutboxLease lease, Function<PositionRow, Step<R>> rules) {
+  private <R> CompletionStage<R> decide(
+      OutboxLease lease,
+      Function<WriteBatch, WriteReceipt> write,
+      Function<PositionRow, Step<R>> rules) {
     Supplier<R> loop =
-        () ->
-            DecisionLoop.runBlocking(
-                writer::writeAndWait, () -> readOwned(lease), (row, _) -> rules.apply(row));
+        () -> DecisionLoop.runBlocking(write, () -> readOwned(lease), (row, _) -> rules.apply(row));
     return writer
         .admissionControl()
         .serve(() -> CompletableFuture.supplyAsync(loop, runtime.workers()));

@@ -158,6 +158,9 @@ final class PopQueue {
         return QueuePopResult.EMPTY;
       }
       PopPlan plan = reader.plan(state, request, now);
+      if (request.ordered() && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor)) {
+        writer.setWriteNow(true);
+      }
       apply(state, plan);
       // Every selected message is deleted or became a dead letter, so select again. The loop ends,
       // because each iteration leaves fewer leased messages.
@@ -201,10 +204,7 @@ final class PopQueue {
       }
       long remaining = state.dueCount(now);
       if (remaining == 0) {
-        remaining =
-            request.filter().matchesAll()
-                ? reader.countUnread(state)
-                : reader.countMatching(state, request, now);
+        remaining = reader.countAvailable(state, request, now);
       }
       return new QueuePopResult(List.of(), List.of(), remaining, false, false);
     }

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -101,7 +102,7 @@ final class QueueReader {
       // A new message must also not overtake a pending redelivery that has not been examined yet.
       boolean overtakes = request.ordered() && candidates.size() < state.size();
       if (room > 0 && !plan.stopped && !repeats && !overtakes) {
-        readNew(plan, request.filter(), room);
+        readNew(plan, request, room);
         plan.unfinished = plan.messages.isEmpty() && plan.cursor < plan.end;
       } else {
         plan.end = Math.max(plan.cursor, storage.log().bounds(queue).max());
@@ -244,7 +245,20 @@ final class QueueReader {
     }
   }
 
-  private void readNew(PopPlan plan, MessageFilter filter, int room) {
+  private void readNew(PopPlan plan, QueuePopRequest request, int room) {
+    if (plan.cursor < limit(plan, request)) {
+      scan(plan, request, room);
+    }
+  }
+
+  private long limit(PopPlan plan, QueuePopRequest request) {
+    return request.ordered()
+        ? checks.resizeGate().limit(group, queue, plan.cursor)
+        : ResizeGate.NO_LIMIT;
+  }
+
+  private void scan(PopPlan plan, QueuePopRequest request, int room) {
+    MessageFilter filter = request.filter();
     long stopNanos = time.nanos() + MAX_SCAN_NANOS;
     int left = room;
     for (int reads = 0; left > 0 && (reads == 0 || mayContinue(reads, stopNanos)); reads++) {
@@ -252,19 +266,21 @@ final class QueueReader {
       MessageBatch batch = storage.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
       plan.sources.add(batch);
       QueueBounds bounds = batch.bounds();
-      plan.end = Math.max(bounds.max(), plan.cursor);
+      long limit = limit(plan, request);
+      plan.end = Math.max(Math.min(bounds.max(), limit), plan.cursor);
       if (plan.cursor < bounds.min()) {
         plan.cursor = bounds.min();
+        plan.end = Math.max(plan.end, plan.cursor);
         continue;
       }
       if (batch.messages().isEmpty()) {
         return;
       }
       int before = plan.messages.size();
-      applyFilter(plan, filter, batch.messages(), left);
+      applyFilter(plan, filter, batch.messages(), left, limit);
       left -= plan.messages.size() - before;
       // Return the messages found so far instead of keeping the consumer waiting.
-      if (!plan.messages.isEmpty() || plan.full) {
+      if (!plan.messages.isEmpty() || plan.full || plan.cursor >= limit) {
         return;
       }
     }
@@ -274,10 +290,15 @@ final class QueueReader {
     return reads < MAX_READS && time.nanos() - stopNanos < 0;
   }
 
-  private void applyFilter(PopPlan plan, MessageFilter filter, List<Message> messages, int room) {
+  private void applyFilter(
+      PopPlan plan, MessageFilter filter, List<Message> messages, int room, long limit) {
     int left = room;
     for (Message message : messages) {
       if (left == 0) {
+        return;
+      }
+      if (message.queueOffset() >= limit) {
+        plan.cursor = Math.max(plan.cursor, limit);
         return;
       }
       if (filter.matches(message)) {
@@ -290,7 +311,15 @@ final class QueueReader {
     }
   }
 
-  long countUnread(PopQueueState state) {
+  /** Returns a positive number if the consumer should pop. */
+  long countAvailable(PopQueueState state, QueuePopRequest request, long now) {
+    boolean gated = request.ordered() && checks.resizeGate().isResized(queue.topic());
+    return request.filter().matchesAll() && !gated
+        ? countUnread(state)
+        : countMatching(state, request, now);
+  }
+
+  private long countUnread(PopQueueState state) {
     long end = storage.log().bounds(queue).max();
     return Math.max(0, end - state.cursor());
   }
@@ -300,10 +329,12 @@ final class QueueReader {
    * returns 1, so that the consumer pops; only a pop moves the cursor past the non-matching
    * messages.
    */
-  long countMatching(PopQueueState state, QueuePopRequest request, long now) {
+  private long countMatching(PopQueueState state, QueuePopRequest request, long now) {
     PopPlan plan = plan(state, request, now);
     try {
-      return plan.messages.size() + (plan.unfinished ? 1L : 0L);
+      boolean mustCommit =
+          request.ordered() && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor);
+      return plan.messages.size() + (plan.unfinished || mustCommit ? 1L : 0L);
     } finally {
       plan.close();
     }

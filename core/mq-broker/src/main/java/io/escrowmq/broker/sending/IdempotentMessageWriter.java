@@ -7,6 +7,8 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
@@ -65,7 +67,30 @@ public final class IdempotentMessageWriter {
 
   /** Admits a message and stores it, unless a message with the same key is already stored. */
   public CompletionStage<SentOnce> send(SendRequest request, SendKey key, SendOrigin origin) {
-    return admission.withTopic(request, origin, (valid, topic) -> store(valid, topic, key, origin));
+    try {
+      return admission.withTopic(
+          request, origin, (valid, topic) -> store(valid, topic, key, origin));
+    } catch (BrokerException e) {
+      if (e.code() != ErrorCode.STALE_LAYOUT) {
+        throw e;
+      }
+      return findFirstSend(request, key, origin, e);
+    }
+  }
+
+  /** Returns the result of the key's send before a resize, or else fails with the refusal. */
+  private CompletionStage<SentOnce> findFirstSend(
+      SendRequest request, SendKey key, SendOrigin origin, BrokerException refusal) {
+    HoldId id = IdGenerator.ofKey(key, new PropertyScan(request.propertiesText()).hasDelay());
+    // The message is only compared, and this shard may no longer have its topic.
+    Message resent = admission.encodeUnchecked(request, origin, IdGenerator.uniqueKeyOf(id));
+    return CompletableFuture.supplyAsync(
+            () -> messageWriter.storage().escrow().status(id), runtime.workers())
+        .thenCompose(status ->
+            status.state() == HoldStatus.State.UNKNOWN
+                ? CompletableFuture.failedStage(refusal)
+                : compare(id, resent))
+        .thenApply(sent -> counted(resent, sent));
   }
 
   private CompletionStage<SentOnce> store(

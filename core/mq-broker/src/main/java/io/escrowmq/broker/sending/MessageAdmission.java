@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+import io.escrowmq.broker.layouts.LayoutFence;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.PropertyTrimmer;
@@ -111,11 +112,31 @@ public final class MessageAdmission {
     admissionControl.checkOpen();
     TopicConfig topic = topicManager.find(request.topic());
     if (topic != null) {
-      return then.apply(request, topic);
+      return fenced(request, origin, topic, then);
     }
+    fence().check(request);
     PropertyScan _ = checkRequest(request, origin);
     SendRequest owned = SendRequestEncoder.withCopiedBody(request);
-    return withNewTopic(owned, made -> then.apply(owned, made));
+    return withNewTopic(owned, made -> fenced(owned, origin, made, then));
+  }
+
+  /** Reads the topic again inside the fence, because a resize may have ended since the lookup. */
+  <T> CompletionStage<T> fenced(
+      SendRequest request,
+      SendOrigin origin,
+      TopicConfig topic,
+      BiFunction<SendRequest, TopicConfig, CompletionStage<T>> then) {
+    if (origin == SendOrigin.DEVICE || !LayoutFence.isKeyed(request)) {
+      return then.apply(request, topic);
+    }
+    return fence()
+        .guard(
+            List.of(request),
+            () -> then.apply(request, topicManager.configured(topic.name()).orElse(topic)));
+  }
+
+  public LayoutFence fence() {
+    return topicManager.layouts().fence();
   }
 
   /** Creates the request's topic if auto-creation allows it, and then calls {@code then}. */
@@ -215,6 +236,14 @@ public final class MessageAdmission {
       text = PropertyTrimmer.trim(text, topic.name());
     }
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
+  }
+
+  /** Encodes a message like {@link #admit}, but without the rules of its topic. */
+  Message encodeUnchecked(SendRequest request, SendOrigin origin, String newUniqueKey) {
+    PropertyScan scan = checkRequest(request, origin);
+    String key = scan.uniqueKey == null ? newUniqueKey : scan.uniqueKey;
+    String text = properties.of(withoutForgedSender(request.propertiesText(), origin), scan, key);
+    return encoder.encodePlain(request, new QueueId(request.topic(), 0), text);
   }
 
   /**

@@ -49,7 +49,10 @@ public final class MultiMessageTxService implements JointServices {
   public CompletionStage<Added> add(AddRequest request) {
     return admissionControl.serve(() ->
         admission.withTopic(
-            request.message(),
+            admission
+                .fence()
+                .continuing(
+                    MultiMessageCoordinator.handle(request.transactionId()).a(), request.message()),
             SendOrigin.TRANSACTION,
             (valid, topic) ->
                 add(
@@ -72,7 +75,7 @@ public final class MultiMessageTxService implements JointServices {
       TxHandle handle = transactions.handleOf(opening);
       return admission
           .withTopic(
-              request.message(),
+              admission.fence().continuing(handle.a(), request.message()),
               SendOrigin.TRANSACTION,
               (valid, topic) ->
                   add(

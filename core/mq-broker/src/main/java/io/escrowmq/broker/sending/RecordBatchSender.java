@@ -83,7 +83,7 @@ public final class RecordBatchSender {
       // Chooses the queue before the payloads are copied, because each envelope names its queue.
       TopicConfig topic = topics.find(request.topic());
       SendRequest routed =
-          topic == null || selectsByEntry(topic)
+          topic == null || selectsByEntry(topic) || request.queue() >= 0
               ? request
               : request.toBuilder().queue(admission.queueFor(request, topic).queue()).build();
       List<RecordBatch> batches = envelopes(routed);
@@ -157,8 +157,13 @@ public final class RecordBatchSender {
       SendRequest shared, List<RecordBatch> batches, String firstId) {
     TopicConfig topic = topics.find(shared.topic());
     if (topic != null) {
-      return store(shared, topic, batches, firstId);
+      return admission.fenced(
+          shared,
+          SendOrigin.BATCH,
+          topic,
+          (_, current) -> store(shared, current, batches, firstId));
     }
+    admission.fence().check(shared);
     batches.forEach(RecordBatchSender::requireReadable);
     return admission.withNewTopic(shared, made -> store(shared, made, batches, firstId));
   }
@@ -274,7 +279,8 @@ public final class RecordBatchSender {
     checkSize(request);
     TopicConfig topic = topics.find(shared.topic());
     if (topic != null) {
-      return store(request, topic);
+      return admission.fenced(
+          shared, SendOrigin.BATCH, topic, (_, current) -> store(request, current));
     }
     request.entries().forEach(entry -> requireNoIdempotencyKey(entry.propertiesText()));
     BatchSendRequest owned =

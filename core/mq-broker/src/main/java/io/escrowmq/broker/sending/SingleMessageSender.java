@@ -1,6 +1,7 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.layouts.LayoutFence;
 import io.escrowmq.broker.messages.RecallHandle;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -89,7 +90,7 @@ public final class SingleMessageSender {
   CompletionStage<SendReceipt> sendInGroup(SendRequest request, AppendGroup group) {
     admissionControl.checkOpen();
     TopicConfig topic = topics.find(request.topic());
-    if (topic == null || TopicNames.isRetry(topic.name())) {
+    if (topic == null || TopicNames.isRetry(topic.name()) || LayoutFence.isKeyed(request)) {
       group.flush();
       return send(request);
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -21,6 +22,7 @@ public final class ReadChecks {
   private final BiPredicate<String, String> readsAsStream;
   private final BrokerAdmissionControl admissionControl;
   private final BrokerCounters counters;
+  private final ResizeGate resizeGate;
 
   public ReadChecks(
       GroupTable groups,
@@ -28,13 +30,19 @@ public final class ReadChecks {
       GroupRateLimiter throttle,
       BiPredicate<String, String> readsAsStream,
       BrokerAdmissionControl admissionControl,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      ResizeGate resizeGate) {
     this.groups = groups;
     this.topics = topics;
     this.throttle = throttle;
     this.readsAsStream = readsAsStream;
     this.admissionControl = admissionControl;
     this.counters = counters;
+    this.resizeGate = resizeGate;
+  }
+
+  public ResizeGate resizeGate() {
+    return resizeGate;
   }
 
   public GroupTable groups() {

@@ -207,6 +207,7 @@ public final class TopicChangeService implements TopicChanges {
     StoreWrites.thenFinish(
         () -> StoreWrites.inChunks(storage, changes, () -> topics.deleted(topic)),
         () -> {
+          topics.layouts().delete(topic);
           storage.archive().onTopicDeleted(topic);
           LOG.info("topic {} deleted", topic);
         });

@@ -54,4 +54,10 @@ final class TopicHolds {
         .flatMap(List::stream)
         .filter(hold -> hold.queue().topic().equals(topic));
   }
+
+  /** Like {@link #scan(Escrow, String)}, without delayed messages. */
+  static Stream<HoldEntry> ofTransactions(Escrow escrow, String topic) {
+    return Stream.of(HoldKind.PARKED, HoldKind.TRANSACTION, HoldKind.PARKED, HoldKind.MEMBER)
+        .flatMap(kind -> scan(escrow, topic, kind));
+  }
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -13,6 +15,7 @@ import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -75,6 +78,7 @@ public final class TopicManager implements TopicServices {
   private final StoredQueues storedQueues;
 
   private final TopicCache topics;
+  private final TopicLayouts layouts;
   private final Map<String, PendingTopicCreation> creations = new ConcurrentHashMap<>();
 
   /**
@@ -87,6 +91,7 @@ public final class TopicManager implements TopicServices {
    */
   public TopicManager(
       Storage storage,
+      BrokerRuntime runtime,
       QueueFence fence,
       BrokerSettings settings,
       Predicate<String> knownGroup,
@@ -110,6 +115,23 @@ public final class TopicManager implements TopicServices {
     TableScan.all(storage.tables(), TopicCodec.TABLE)
         .forEach(row -> topics.put(TopicCodec.decode(row)));
     topics.put(AUDIT);
+    this.layouts =
+        new TopicLayouts(
+            storage,
+            runtime,
+            new TopicLayouts.ShardTopics(
+                topic -> configured(topic).map(TopicConfig::readQueues).orElse(0),
+                topic -> TopicHolds.ofTransactions(storage.escrow(), topic),
+                settings.names().size() > 1));
+  }
+
+  public TopicLayouts layouts() {
+    return layouts;
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    return layouts.find(topic);
   }
 
   /** Returns the configured topic, or null. Names that exist only as routes are not included. */

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.writes;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
@@ -14,8 +12,6 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,28 +31,8 @@ public final class QueueFence {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   private final Map<String, Integer> firstClosedQueues = new ConcurrentHashMap<>();
-  private final OverdueWrites overdue = new OverdueWrites();
+  private final WriteBarrier barrier = new WriteBarrier();
   private final SequencedSet<String> oldestFirst = new LinkedHashSet<>();
-  private final AtomicReference<WritesInFlight> current =
-      new AtomicReference<>(new WritesInFlight());
-
-  /**
-   * Counts the writes that began between two calls of {@link #close}, plus 1 until the second call.
-   */
-  private static final class WritesInFlight {
-    private final AtomicInteger count = new AtomicInteger(1);
-    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
-
-    boolean tryEnter() {
-      return count.getAndUpdate(it -> it == 0 ? 0 : it + 1) > 0;
-    }
-
-    void leave() {
-      if (count.decrementAndGet() == 0) {
-        finished.complete(true);
-      }
-    }
-  }
 
   /**
    * Rejects messages for the given queue and all higher queues, and waits for the writes in flight.
@@ -64,10 +40,7 @@ public final class QueueFence {
    */
   public void close(String topic, int firstQueue) {
     limit(topic, firstQueue);
-    WritesInFlight earlier = current.getAndSet(new WritesInFlight());
-    earlier.leave();
-    BrokerExceptions.await(earlier.finished);
-    overdue.requireNone();
+    barrier.await();
   }
 
   /** Accepts messages for the topic's queues again. Does not block. */
@@ -88,37 +61,17 @@ public final class QueueFence {
     if (!batch.carriesMessages()) {
       return write.get();
     }
-    WritesInFlight writes = enter();
-    try {
+    return barrier.track(() -> {
       QueueId closed = firstClosedQueues.isEmpty() ? null : closedQueue(batch);
-      CompletionStage<WriteReceipt> written =
-          closed == null
-              ? write.get()
-              : CompletableFuture.failedFuture(
-                  new StorageException.Overloaded(
-                      "nothing was stored, because topic "
-                          + closed.topic()
-                          + " is being changed or deleted",
-                      RETRY_AFTER));
-      var _ =
-          written.whenComplete((_, failure) -> {
-            overdue.track(failure);
-            writes.leave();
-          });
-      return written;
-    } catch (RuntimeException | Error e) {
-      writes.leave();
-      throw e;
-    }
-  }
-
-  private WritesInFlight enter() {
-    while (true) {
-      WritesInFlight writes = current.get();
-      if (writes.tryEnter()) {
-        return writes;
-      }
-    }
+      return closed == null
+          ? write.get()
+          : CompletableFuture.failedFuture(
+              new StorageException.Overloaded(
+                  "nothing was stored, because topic "
+                      + closed.topic()
+                      + " is being changed or deleted",
+                  RETRY_AFTER));
+    });
   }
 
   private @Nullable QueueId closedQueue(WriteBatch batch) {

@@ -115,6 +115,7 @@ final class SendRequestHandler {
         .sender(send.producerGroup(), from.clientId(), from.remoteAddress(), send.bornTimeMs())
         .newTopic(send.defaultTopic(), send.defaultTopicQueues())
         .queue(send.queue())
+        .layoutVersion(send.layoutVersion())
         .flags(send.flag(), send.systemFlag())
         .contents(properties, body)
         .reconsumed(send.reconsumeTimes(), limit(send.maxReconsumeTimes()))

@@ -63,6 +63,7 @@ public sealed interface RemotingRequest {
       int reconsumeTimes,
       int maxReconsumeTimes,
       Attempt attempt,
+      int layoutVersion,
       ByteBuffer body)
       implements RemotingRequest {
 

@@ -187,6 +187,7 @@ public final class RequestParser {
         fields.numberOr(fieldName(full, "reconsumeTimes", "j"), 0),
         fields.numberOr(fieldName(full, "maxReconsumeTimes", "l"), -1),
         parseAttempt(fields),
+        full ? fields.numberOr("layout", 0) : 0,
         body);
   }
 

@@ -127,6 +127,7 @@ final class RequestParserTest {
             2,
             16,
             Send.Attempt.UNSPECIFIED,
+            0,
             NOTHING);
     assertThat(parse(10, longNames)).isEqualTo(expected);
     assertThat(parse(310, shortNames)).isEqualTo(expected);

@@ -1,0 +1,91 @@
+package io.escrowmq.broker.consuming;
+
+import io.escrowmq.broker.layouts.ResizeGate;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.List;
+
+/**
+ * Limits the size of a pull, and the offsets that it may receive. A pull is ordered, and so subject
+ * to the {@link ResizeGate}, if its group has locked the queue. Thread-safe; may block.
+ */
+final class PullLimits {
+
+  private static final int FILTERED_READ_MESSAGES = 1024;
+
+  /** The message limit of a pull that accepts record batches. The byte limit applies as usual. */
+  private static final int MAX_BATCHED_MESSAGES = 32_768;
+
+  private final BrokerSettings.Limits limits;
+  private final ReadChecks checks;
+  private final ResizeGate gate;
+  private final QueueLocks locks;
+
+  PullLimits(ReadChecks checks, QueueLocks locks, BrokerSettings.Limits limits) {
+    this.limits = limits;
+    this.checks = checks;
+    this.gate = checks.resizeGate();
+    this.locks = locks;
+  }
+
+  ReadLimits readLimits(PendingPull pull) {
+    int requestedBytes = pull.request.maxBytes();
+    int bytes =
+        requestedBytes == Integer.MAX_VALUE
+            ? limits.pullBytes()
+            : Math.clamp(requestedBytes, 1, limits.maxPullBytes());
+    return pull.filter.matchesAll()
+        ? new ReadLimits(maxMessages(pull), bytes)
+        : new ReadLimits(FILTERED_READ_MESSAGES, bytes);
+  }
+
+  int maxMessages(PendingPull pull) {
+    int limit = limits.maxPullMessages();
+    boolean batches = pull.recordBatches && pull.filter.matchesAll();
+    return Math.clamp(
+        pull.request.maxMessages(), 1, batches ? Math.max(limit, MAX_BATCHED_MESSAGES) : limit);
+  }
+
+  /** Whether the pull must wait, even if its queue has more messages. */
+  boolean isHeld(PendingPull pull) {
+    return checks.isPaused(pull.request.consumerGroup()) || pull.nextOffset >= limit(pull);
+  }
+
+  /**
+   * Whether the client must learn of skipped messages at once, so that it commits their offsets.
+   */
+  boolean mustCommit(PendingPull pull) {
+    PullRequest request = pull.request;
+    return isGated(request) && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset);
+  }
+
+  /**
+   * Returns the records that the pull may receive. A record batch is written at once, so it never
+   * spans a limit. If compaction has left none before the limit, the pull advances to the limit.
+   */
+  List<Message> readable(PendingPull pull, List<Message> records) {
+    long limit = records.isEmpty() ? ResizeGate.NO_LIMIT : limit(pull);
+    if (limit == ResizeGate.NO_LIMIT) {
+      return records;
+    }
+    if (records.getFirst().queueOffset() >= limit) {
+      pull.nextOffset = Math.max(pull.nextOffset, limit);
+    }
+    return records.stream().takeWhile(it -> it.queueOffset() < limit).toList();
+  }
+
+  private long limit(PendingPull pull) {
+    PullRequest request = pull.request;
+    return isGated(request)
+        ? gate.limit(request.consumerGroup(), request.queue(), pull.nextOffset)
+        : ResizeGate.NO_LIMIT;
+  }
+
+  private boolean isGated(PullRequest request) {
+    return gate.isResized(request.queue().topic())
+        && locks.holder(request.consumerGroup(), request.queue()).isPresent();
+  }
+}

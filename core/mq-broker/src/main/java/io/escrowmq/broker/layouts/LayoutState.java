@@ -1,0 +1,15 @@
+package io.escrowmq.broker.layouts;
+
+/**
+ * A topic's layout in memory.
+ *
+ * @param switching whether a new row is being written, or the outcome of that write is unknown
+ */
+record LayoutState(LayoutRow row, LateMessages late, boolean switching) {
+
+  static final LayoutState INITIAL = new LayoutState(LayoutRow.initial(), LateMessages.NONE, false);
+
+  boolean isSettled() {
+    return !switching && row.isSettled();
+  }
+}

@@ -1,0 +1,240 @@
+package io.escrowmq.broker.layouts;
+
+import io.escrowmq.broker.layouts.LayoutRow.Epoch;
+import io.escrowmq.broker.layouts.ResizeWait.Reason;
+import io.escrowmq.broker.runtime.BrokerFeature;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.Tables;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Limits an ordered group to the oldest {@linkplain LayoutRow epoch} that the group has not
+ * finished on all shards. That epoch is always readable, so shards cannot wait for each other.
+ * Progress is read from the stored offsets, and needs no state of its own. Thread-safe; blocks.
+ */
+public final class ResizeGate implements BrokerFeature {
+
+  /** The limit of a group that may read the whole queue. */
+  public static final long NO_LIMIT = Long.MAX_VALUE;
+
+  private static final long POLL_INTERVAL_MS = 200;
+
+  /** A group is polled for this long after its last request, which exceeds any long poll. */
+  private static final long IDLE_TIMEOUT_MS = 120_000;
+
+  private final TopicLayouts layouts;
+  private final Tables tables;
+  private final BrokerRuntime runtime;
+  private final OffsetReader offsets;
+  private final Map<GroupTopic, Progress> known = new ConcurrentHashMap<>();
+  private final Map<GroupTopic, Long> heldAtMs = new ConcurrentHashMap<>();
+  private final AtomicBoolean pollScheduled = new AtomicBoolean();
+  private volatile Consumer<String> listener = _ -> {};
+  private volatile boolean closed;
+
+  /** Reads a group's offsets in a topic from the tables of any shard. */
+  public interface OffsetReader {
+    Map<QueueId, Long> read(Tables tables, String group, String topic);
+  }
+
+  private record GroupTopic(String group, String topic) {}
+
+  /** A shard's oldest epoch that a group has not finished. */
+  private record Unfinished(int epoch, int shard, Reason reason, long messages) {}
+
+  /** A group's unfinished epochs before that of the row's layout, oldest first. */
+  private record Progress(LayoutRow row, List<Unfinished> unfinished, long readAtMs) {
+    boolean isComplete() {
+      return unfinished.isEmpty();
+    }
+
+    int epoch() {
+      return isComplete() ? row.currentEpoch() : unfinished.getFirst().epoch();
+    }
+
+    long limit(int queue) {
+      return isComplete() ? NO_LIMIT : row.limit(queue, epoch());
+    }
+  }
+
+  public ResizeGate(
+      TopicLayouts layouts, Tables tables, BrokerRuntime runtime, OffsetReader offsets) {
+    this.layouts = layouts;
+    this.tables = tables;
+    this.runtime = runtime;
+    this.offsets = offsets;
+  }
+
+  /** Sets the receiver of the topics whose waiting requests must read again; must not block. */
+  public void setListener(Consumer<String> receiver) {
+    listener = receiver;
+    layouts.setListener(receiver);
+  }
+
+  /** Whether any group can have a limit in the topic. Does not block. */
+  public boolean isResized(String topic) {
+    return layouts.state(topic).row().version() > TopicLayout.FIRST_VERSION;
+  }
+
+  /** Whether a reader that skips these offsets must commit soon, because other queues may wait. */
+  public boolean passesEnd(QueueId queue, long from, long to) {
+    return from < to && from < layouts.state(queue.topic()).row().lastEnd(queue.queue());
+  }
+
+  /**
+   * Returns the first offset that an ordered group must not receive yet. The result applies to the
+   * messages that were read before the call.
+   *
+   * @param position the offset from which the group reads
+   */
+  public long limit(String group, QueueId queue, long position) {
+    if (!isResized(queue.topic())) {
+      return NO_LIMIT;
+    }
+    GroupTopic key = new GroupTopic(group, queue.topic());
+    Progress progress = known.get(key);
+    if (progress == null || isOutdated(progress, queue, position)) {
+      progress = refresh(key);
+    }
+    if (!progress.isComplete()) {
+      heldAtMs.put(key, runtime.time().steadyMs());
+      schedulePoll();
+    }
+    return progress.limit(queue.queue());
+  }
+
+  private boolean isOutdated(Progress progress, QueueId queue, long position) {
+    if (!progress.row().equals(layouts.state(queue.topic()).row())) {
+      return true;
+    }
+    if (progress.isComplete()) {
+      return position < progress.row().lastEnd(queue.queue());
+    }
+    // A single server releases the next epoch at once. A cluster limits its reads of other shards.
+    return position >= progress.limit(queue.queue())
+        && (runtime.peers().count() == 1
+            || runtime.time().steadyMs() - progress.readAtMs() > POLL_INTERVAL_MS);
+  }
+
+  /** Discards a group's known progress, after its offsets were reset or deleted. Does not block. */
+  public void forget(String group) {
+    known.keySet().removeIf(key -> key.group().equals(group));
+  }
+
+  /** Returns the waits of a group that has read in order since this broker started. */
+  public List<ResizeWait> waitsOf(String group) {
+    return known.entrySet().stream()
+        .filter(it -> it.getKey().group().equals(group) && !it.getValue().isComplete())
+        .flatMap(it -> waitOf(it.getKey().topic(), refresh(it.getKey())).stream())
+        .sorted(Comparator.comparing(ResizeWait::topic))
+        .toList();
+  }
+
+  private static Optional<ResizeWait> waitOf(String topic, Progress progress) {
+    List<Unfinished> oldest =
+        progress.unfinished().stream().filter(it -> it.epoch() == progress.epoch()).toList();
+    return oldest.stream()
+        .map(Unfinished::reason)
+        .max(Comparator.naturalOrder())
+        .map(reason ->
+            new ResizeWait(
+                topic,
+                Math.max(TopicLayout.FIRST_VERSION, progress.epoch() / 2),
+                reason,
+                oldest.stream().filter(it -> it.reason() == reason).map(Unfinished::shard).toList(),
+                oldest.stream().mapToLong(Unfinished::messages).sum()));
+  }
+
+  private Progress refresh(GroupTopic key) {
+    LayoutRow row = layouts.state(key.topic()).row();
+    List<Unfinished> unfinished =
+        row.shards().stream()
+            .map(shard -> read(key, shard, row))
+            .filter(it -> it.epoch() < row.currentEpoch())
+            .sorted(Comparator.comparingInt(Unfinished::epoch))
+            .toList();
+    Progress progress = new Progress(row, unfinished, runtime.time().steadyMs());
+    Progress before = known.put(key, progress);
+    if (before == null || before.epoch() < progress.epoch()) {
+      listener.accept(key.topic());
+    }
+    return progress;
+  }
+
+  private Unfinished read(GroupTopic key, int shard, LayoutRow own) {
+    try {
+      if (shard == runtime.peers().self()) {
+        return oldestUnfinished(key, shard, own, tables);
+      }
+      Tables peer = runtime.peers().tables(shard);
+      return oldestUnfinished(key, shard, LayoutRow.read(peer, key.topic()), peer);
+    } catch (StorageException _) {
+      // The group's view reports the shard, and the next poll reads it again.
+      Progress last = known.get(key);
+      return new Unfinished(
+          last == null ? LayoutRow.initial().currentEpoch() : last.epoch(), shard, Reason.SHARD, 0);
+    }
+  }
+
+  private Unfinished oldestUnfinished(GroupTopic key, int shard, LayoutRow row, Tables source) {
+    Map<QueueId, Long> committed =
+        row.epochs().isEmpty() ? Map.of() : offsets.read(source, key.group(), key.topic());
+    for (Epoch epoch : row.epochs()) {
+      if (epoch.ends().contains(LayoutRow.OPEN)) {
+        return new Unfinished(epoch.number(), shard, Reason.TRANSACTIONS, 0);
+      }
+      long messages = 0;
+      for (int queue = 0; queue < epoch.ends().size(); queue++) {
+        messages +=
+            Math.max(
+                0, epoch.end(queue) - committed.getOrDefault(new QueueId(key.topic(), queue), 0L));
+      }
+      if (messages > 0) {
+        return new Unfinished(epoch.number(), shard, Reason.BACKLOG, messages);
+      }
+    }
+    return new Unfinished(row.currentEpoch(), shard, Reason.SHARD, 0);
+  }
+
+  private void schedulePoll() {
+    if (!closed && pollScheduled.compareAndSet(false, true)) {
+      runtime.blockingAfter(POLL_INTERVAL_MS, this::poll);
+    }
+  }
+
+  private void poll() {
+    try {
+      heldAtMs.forEach((key, atMs) -> {
+        if (closed
+            || runtime.time().steadyMs() - atMs > IDLE_TIMEOUT_MS
+            || refresh(key).isComplete()) {
+          heldAtMs.remove(key, atMs);
+        }
+      });
+    } finally {
+      pollScheduled.set(false);
+      if (!heldAtMs.isEmpty()) {
+        schedulePoll();
+      }
+    }
+  }
+
+  @Override
+  public void addTo(Map<String, Long> statistics) {
+    statistics.put("resize-waits", (long) heldAtMs.size());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

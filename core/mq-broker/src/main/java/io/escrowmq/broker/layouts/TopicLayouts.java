@@ -1,0 +1,304 @@
+package io.escrowmq.broker.layouts;
+
+import io.escrowmq.broker.layouts.LateMessages.LateMessage;
+import io.escrowmq.broker.layouts.LayoutRow.Epoch;
+import io.escrowmq.broker.runtime.BrokerFeature;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.OverdueWrites;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.messages.TopicLayout.Target;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Switches this shard's topics to new layouts, and keeps their {@link LayoutRow}s up to date: when
+ * the other shards have switched, when late messages are decided, and when retention has deleted an
+ * epoch. Thread-safe.
+ */
+public final class TopicLayouts implements BrokerFeature {
+
+  /** The interval at which {@link #update} must be called. */
+  public static final long UPDATE_INTERVAL_MS = 5_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(TopicLayouts.class);
+  private static final ExponentialBackoff POLL_BACKOFF = ExponentialBackoff.ofMillis(10, 250);
+
+  /** Bounds the size of a row. A resize adds at most two epochs. */
+  private static final int MAX_EPOCHS = 64;
+
+  private final Storage storage;
+  private final BrokerRuntime runtime;
+  private final ShardTopics topics;
+  private final LayoutFence fence;
+  private final Map<String, LayoutState> states = new ConcurrentHashMap<>();
+  private final OverdueWrites overdue = new OverdueWrites();
+  private final AtomicBoolean pollScheduled = new AtomicBoolean();
+  private volatile Consumer<String> listener = _ -> {};
+  private volatile boolean closed;
+
+  /**
+   * The topics of this shard.
+   *
+   * @param readQueues returns a topic's number of read queues; 0 for a missing topic
+   * @param transactionHolds returns a topic's held messages of transactions
+   * @param severalNames whether clients see several brokers, and so number the queues differently
+   */
+  public record ShardTopics(
+      ToIntFunction<String> readQueues,
+      Function<String, Stream<HoldEntry>> transactionHolds,
+      boolean severalNames) {}
+
+  /** Loads the rows. Blocks. */
+  public TopicLayouts(Storage storage, BrokerRuntime runtime, ShardTopics topics) {
+    this.storage = storage;
+    this.runtime = runtime;
+    this.topics = topics;
+    this.fence = new LayoutFence(this::state, runtime.peers().self());
+    TableScan.all(storage.tables(), LayoutRow.TABLE)
+        .forEach(row -> load(row.key().asUtf8(), LayoutRow.decode(row)));
+  }
+
+  private void load(String topic, LayoutRow row) {
+    LateMessages late =
+        row.isSettled() ? LateMessages.NONE : lateMessages(topic, it -> row.isOpen(it.queue()));
+    states.put(topic, new LayoutState(row, late, false));
+  }
+
+  public LayoutFence fence() {
+    return fence;
+  }
+
+  /** Returns the applied layout; empty if the topic was never resized. Does not block. */
+  public Optional<TopicLayout> find(String topic) {
+    return Optional.of(state(topic).row().layout())
+        .filter(it -> it.version() > TopicLayout.FIRST_VERSION);
+  }
+
+  /** Whether all queues accept keyed messages of this layout version. Does not block. */
+  public boolean accepts(String topic, int version) {
+    LayoutState state = state(topic);
+    LayoutRow row = state.row();
+    return !state.switching()
+        && row.version() == version
+        && row.peersSwitched()
+        && row.closedQueues().stream().noneMatch(row::isOpen);
+  }
+
+  LayoutState state(String topic) {
+    return states.getOrDefault(topic, LayoutState.INITIAL);
+  }
+
+  /** Sets the receiver of the topics whose rows have changed. The receiver must not block. */
+  void setListener(Consumer<String> receiver) {
+    listener = receiver;
+  }
+
+  /**
+   * Switches a topic to a layout. Blocks, but does not wait for other shards or for transactions.
+   *
+   * @param write stores the given rows atomically with the topic's configuration, and updates the
+   *     cached topic. Gets no rows if the topic has the layout already
+   */
+  public synchronized void apply(String topic, TopicLayout layout, Consumer<List<Mutation>> write) {
+    reloadIfUnknown(topic);
+    LayoutState before = state(topic);
+    if (find(topic).map(layout::equals).orElse(layout.version() == TopicLayout.FIRST_VERSION)) {
+      write.accept(List.of());
+      return;
+    }
+    states.put(topic, new LayoutState(before.row(), before.late(), true));
+    try {
+      fence.awaitSends();
+      LayoutState next = resized(topic, before, layout);
+      write.accept(List.of(next.row().put(topic)));
+      states.put(topic, next);
+      LOG.info(
+          "topic {} has layout {}, with the queues {} by shard",
+          topic,
+          layout.version(),
+          layout.queues());
+    } catch (RuntimeException e) {
+      overdue.track(e);
+      throw e;
+    } finally {
+      listener.accept(topic);
+      poll(0);
+    }
+  }
+
+  /** Holds are read before the ends, so that no message that is released meanwhile is missed. */
+  private LayoutState resized(String topic, LayoutState before, TopicLayout layout) {
+    LayoutRow old = before.row();
+    if (layout.version() <= old.version()) {
+      LOG.warn(
+          "topic {} returns from layout {} to layout {}, as after a restore; ordered groups may receive its stored messages out of order",
+          topic,
+          old.version(),
+          layout.version());
+      return new LayoutState(
+          new LayoutRow(layout, List.of(), List.of(), true, List.of()), LateMessages.NONE, false);
+    }
+    LateMessages late = lateMessages(topic, it -> old.isOpen(it.queue()) || moves(it, layout));
+    List<Long> atSwitch = new ArrayList<>();
+    List<Long> afterLate = new ArrayList<>();
+    for (int queue = 0; queue < topics.readQueues().applyAsInt(topic); queue++) {
+      long end = old.isOpen(queue) ? LayoutRow.OPEN : bounds(topic, queue).max();
+      atSwitch.add(end);
+      afterLate.add(late.hasQueue(queue) ? LayoutRow.OPEN : end);
+    }
+    List<Epoch> epochs = new ArrayList<>(old.epochs());
+    epochs.add(new Epoch(old.currentEpoch(), atSwitch));
+    epochs.add(new Epoch(old.currentEpoch() + 1, afterLate));
+    if (epochs.size() > MAX_EPOCHS) {
+      LOG.warn("topic {} was resized too often to keep the order across its oldest resize", topic);
+      epochs.subList(0, epochs.size() - MAX_EPOCHS).clear();
+    }
+    LayoutRow row = new LayoutRow(layout, epochs, targetsOf(late, layout), false, List.of());
+    return new LayoutState(row, late, false);
+  }
+
+  private LateMessages lateMessages(String topic, Predicate<LateMessage> isLate) {
+    return LateMessages.read(storage.escrow(), topics.transactionHolds().apply(topic), isLate);
+  }
+
+  private boolean moves(LateMessage message, TopicLayout layout) {
+    Target here = new Target(runtime.peers().self(), message.queue(), layout.version());
+    return topics.severalNames() || !layout.queueOf(message.key()).equals(here);
+  }
+
+  private List<Target> targetsOf(LateMessages late, TopicLayout layout) {
+    return late.all().stream()
+        .map(it ->
+            topics.severalNames()
+                ? new Target(0, it.queue(), layout.version())
+                : layout.queueOf(it.key()))
+        .distinct()
+        .toList();
+  }
+
+  private void reloadIfUnknown(String topic) {
+    if (state(topic).switching()) {
+      overdue.requireNone();
+      load(topic, LayoutRow.read(storage.tables(), topic));
+    }
+  }
+
+  /** Deletes the row of a topic that is being deleted, and has no messages. Blocks. */
+  public synchronized void delete(String topic) {
+    if (states.containsKey(topic)) {
+      StoreWrites.atomic(
+          storage,
+          WriteBatch.of(new Mutation.Delete(LayoutRow.TABLE, Bytes.utf8(topic))),
+          () -> states.remove(topic));
+    }
+  }
+
+  /** Updates the rows of all resized topics. Blocks. */
+  public void update() {
+    states.keySet().forEach(this::update);
+  }
+
+  synchronized void update(String topic) {
+    reloadIfUnknown(topic);
+    LayoutState state = state(topic);
+    LateMessages late = state.late().undecided(storage.escrow());
+    Map<Integer, QueueBounds> known = new HashMap<>();
+    int readQueues = topics.readQueues().applyAsInt(topic);
+    LayoutRow row =
+        state
+            .row()
+            .withEnds((queue, end) -> {
+              if (end == LayoutRow.OPEN && late.hasQueue(queue)) {
+                return end;
+              }
+              QueueBounds bounds = known.computeIfAbsent(queue, _ -> bounds(topic, queue));
+              long actual = Math.min(end, bounds.max());
+              return queue < readQueues && actual > bounds.min() ? actual : 0;
+            });
+    row = row.peersSwitched() ? row : withPeers(topic, row);
+    if (!row.equals(state.row())) {
+      StoreWrites.atomic(storage, row.put(topic));
+      states.put(topic, new LayoutState(row, late, false));
+      listener.accept(topic);
+    }
+  }
+
+  private LayoutRow withPeers(String topic, LayoutRow own) {
+    PeerShards peers = runtime.peers();
+    List<LayoutRow> all =
+        own.shards().stream()
+            .map(shard -> shard == peers.self() ? own : LayoutRow.read(peers.tables(shard), topic))
+            .toList();
+    return all.stream().allMatch(it -> it.version() >= own.version())
+        ? own.switched(peers.self(), all)
+        : own;
+  }
+
+  private QueueBounds bounds(String topic, int queue) {
+    return storage.log().bounds(new QueueId(topic, queue));
+  }
+
+  private List<String> unsettledTopics() {
+    return states.keySet().stream().filter(it -> !closed && !state(it).isSettled()).toList();
+  }
+
+  /** Updates the unsettled topics at short intervals, because sends or groups may wait for them. */
+  private void poll(int polls) {
+    for (String topic : unsettledTopics()) {
+      try {
+        update(topic);
+      } catch (BrokerException | StorageException e) {
+        // The periodic update logs and counts a failure that persists.
+        LOG.debug("the resize of topic {} cannot proceed", topic, e);
+      }
+    }
+    if (!unsettledTopics().isEmpty() && pollScheduled.compareAndSet(false, true)) {
+      runtime.blockingAfter(
+          POLL_BACKOFF.delay(polls + 1, runtime.time().nanos()).toMillis(),
+          () -> {
+            pollScheduled.set(false);
+            poll(polls + 1);
+          });
+    }
+  }
+
+  @Override
+  public void start() {
+    poll(0);
+  }
+
+  @Override
+  public void addTo(Map<String, Long> statistics) {
+    statistics.put("resizing-topics", (long) unsettledTopics().size());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
