@@ -162,14 +162,11 @@ public final class BrokerInspection {
     List<TransactionDesk.Proposal> proposals = desk.proposals();
     if (!proposals.isEmpty()) {
       long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
-      add(
+      addCounted(
           Code.DECISIONS_PROPOSED,
-          (long) proposals.size(),
+          proposals.size(),
           null,
           since,
-          "A second operator must confirm "
-              + countOf(proposals.size(), "decision")
-              + " made manually",
           new DetailsLink(TRANSACTIONS, "tx proposals"));
     }
     Collection<UndecidedTransactionSummary> held =
@@ -184,22 +181,20 @@ public final class BrokerInspection {
   private void sagas(Map<String, Long> statistics) {
     long parked = statistics.getOrDefault(BrokerStatistics.SAGAS_PARKED, 0L);
     if (parked > 0) {
-      add(
+      addCounted(
           Code.SAGAS_PARKED,
           parked,
           null,
           null,
-          countOf(parked, "saga") + " parked: an operator must retry or answer the step",
           new DetailsLink("sagas?status=PARKED", "saga list --status parked"));
     }
     long failing = statistics.getOrDefault(BrokerStatistics.SAGAS_FAILING, 0L);
     if (failing > 0) {
-      add(
+      addCounted(
           Code.SAGAS_FAILING,
           failing,
           null,
           null,
-          countOf(failing, "saga") + " with a step that keeps failing",
           new DetailsLink("sagas?status=FAILING", "saga list --status failing"));
     }
     if (statistics.getOrDefault(BrokerStatistics.SAGAS_RUNNING, 0L)
@@ -270,26 +265,22 @@ public final class BrokerInspection {
   }
 
   private void withoutProducer(UndecidedTransactionSummary it) {
-    add(
+    addCounted(
         Code.TRANSACTIONS_WITHOUT_PRODUCER,
         it.overdue(),
         it.name(),
         it.oldestMs(),
-        "No producer of %s is connected to answer check-backs for %s"
-            .formatted(it.name(), countOf(it.overdue(), "open transaction")),
         new DetailsLink(
             TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
             "tx list --state held --group " + DetailsLink.shellQuote(it.name())));
   }
 
   private void parked(UndecidedTransactionSummary it) {
-    add(
+    addCounted(
         Code.TRANSACTIONS_PARKED,
         it.count(),
         it.name(),
         it.oldestMs(),
-        "%s has %s: check-backs have stopped, an operator must decide"
-            .formatted(it.name(), countOf(it.count(), "parked transaction")),
         new DetailsLink(
             TRANSACTIONS + "?state=PARKED&group=" + DetailsLink.urlEncode(it.name()),
             "tx list --state parked --group " + DetailsLink.shellQuote(it.name())));
@@ -329,61 +320,38 @@ public final class BrokerInspection {
     switch (it.cause()) {
       case NONE -> {}
       case NO_MEMBER -> withoutMember(it, since, lags.isAbandoned(group, nowMs));
-      case FAILING ->
-          add(
-              Code.GROUP_FAILING,
-              failed,
-              group,
-              null,
-              group + " failed to process " + countOf(failed, "message") + " and is retrying",
-              DetailsLink.group(group));
+      case FAILING -> addCounted(Code.GROUP_FAILING, failed, group, null, DetailsLink.group(group));
       case BLOCKED ->
-          add(
-              Code.GROUP_BLOCKED,
-              it.messages(),
-              group,
-              since,
-              group + " consumes in order and is blocked by a message; its lag is " + it.messages(),
-              DetailsLink.group(group));
+          addCounted(Code.GROUP_BLOCKED, it.messages(), group, since, DetailsLink.group(group));
       case PAUSED ->
-          add(
+          addCounted(
               Code.GROUP_PAUSED,
               it.messages(),
               group,
               lags.status(group).pausedAt().map(Instant::toEpochMilli).orElse(null),
-              group + " is paused; its lag is " + it.messages(),
               DetailsLink.group(group));
       case SLOW ->
-          add(
-              Code.GROUP_SLOW,
-              it.messages(),
-              group,
-              since,
-              group + " is not keeping up: it is " + countOf(it.messages(), "message") + " behind",
-              DetailsLink.group(group));
+          addCounted(Code.GROUP_SLOW, it.messages(), group, since, DetailsLink.group(group));
     }
   }
 
   private void withoutMember(LaggingGroup it, @Nullable Long since, boolean abandoned) {
 
-    String text = it.group() + " has " + countOf(it.messages(), "message") + " to consume and ";
     if (abandoned) {
-      add(
+      addCounted(
           Code.GROUP_ABANDONED,
           it.messages(),
           it.group(),
           since,
-          text + "has had no consumer for days: delete the group if it is no longer needed",
           new DetailsLink(
               DetailsLink.group(it.group()).page(),
               "group delete " + DetailsLink.shellQuote(it.group())));
     } else {
-      add(
+      addCounted(
           Code.GROUP_WITHOUT_MEMBER,
           it.messages(),
           it.group(),
           since,
-          text + "no consumer",
           DetailsLink.group(it.group()));
     }
   }
@@ -422,15 +390,11 @@ public final class BrokerInspection {
     List<DeadLetterCount> counts = DeadLetterCount.of(broker, nowMs);
     worst(counts.stream().filter(it -> it.lastDay() > 0), DeadLetterCount::lastDay)
         .forEach(it ->
-            add(
+            addCounted(
                 Code.DEAD_LETTERS,
                 it.lastDay(),
                 it.group(),
                 it.sinceMs(),
-                it.group()
-                    + " dead-lettered "
-                    + countOf(it.lastDay(), "message")
-                    + " in the last 24 hours",
                 new DetailsLink(
                     "dead-letters/" + DetailsLink.urlEncode(it.group()),
                     "dead-letter show " + DetailsLink.shellQuote(it.group()))));
@@ -442,20 +406,23 @@ public final class BrokerInspection {
         broker.operations().rates().get(BrokerStatistics.OVERLOADED_REFUSALS_TOTAL);
     long lastMinute = refused == null ? 0 : Math.round(refused.minute() * 60);
     if (lastMinute > 0) {
-      add(
-          Code.OVERLOADED,
-          lastMinute,
-          null,
-          null,
-          "The store is overloaded: in the last minute "
-              + countOf(lastMinute, "message")
-              + " had to be rejected",
-          DetailsLink.CLUSTER);
+      addCounted(Code.OVERLOADED, lastMinute, null, null, DetailsLink.CLUSTER);
     }
   }
 
   static String countOf(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  private void addCounted(
+      Code code, long count, @Nullable String subject, @Nullable Long sinceMs, DetailsLink link) {
+    add(
+        code,
+        count,
+        subject,
+        sinceMs,
+        CountedFindingTexts.of(code, subject, count).orElseThrow(),
+        link);
   }
 
   /** Adds a finding that has no count, subject or start time. */

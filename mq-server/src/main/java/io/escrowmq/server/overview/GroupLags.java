@@ -263,4 +263,12 @@ public final class GroupLags {
                 .findFirst(),
         ArchiveException::estimatedStoreMs);
   }
+
+  /** Returns the cause to report for a group that lags on two brokers. */
+  public static Cause moreUrgent(Cause a, Cause b) {
+    List<Cause> byUrgency =
+        List.of(
+            Cause.PAUSED, Cause.BLOCKED, Cause.FAILING, Cause.NO_MEMBER, Cause.SLOW, Cause.NONE);
+    return byUrgency.indexOf(a) <= byUrgency.indexOf(b) ? a : b;
+  }
 }

@@ -13,6 +13,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -66,6 +67,26 @@ public record BrokerResolver(
             ? local(cluster, cluster.brokerOf(0))
             : server.services())
         .as(caller.current());
+  }
+
+  /** Rejects a position or receipt that names another broker than the one that would use it. */
+  public static void requireOwn(BrokerServices broker, @Nullable String named) {
+    if (named != null && !named.equals(broker.identity().name())) {
+      throw ApiException.invalid(
+          "The request went to broker "
+              + broker.identity().name()
+              + ", but has an entry of broker "
+              + named,
+          "Omit ?broker= (command line: --broker).");
+    }
+  }
+
+  /**
+   * Returns NAME of the path {@code /api/v1/objects/NAME/...}, for merge functions, which run
+   * before a controller.
+   */
+  public String nameInPath() {
+    return request.getServletPath().split("/", -1)[4];
   }
 
   /** Returns the archive of the current request's broker; empty if the server has no archive. */

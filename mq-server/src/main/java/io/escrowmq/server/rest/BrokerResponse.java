@@ -24,7 +24,7 @@ public record BrokerResponse(int status, String type, String body) {
    * broker omitted data that the caller may not see, the result carries that broker's {@link
    * OmissionNotice}.
    */
-  public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
+  public static BrokerResponse merged(Object sum, Collection<BrokerResponse> parts) {
     ObjectNode json = JSON.valueToTree(sum);
     parts.stream()
         .filter(BrokerResponse::ok)
@@ -72,5 +72,26 @@ public record BrokerResponse(int status, String type, String body) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())
         || (method.equals("DELETE") && status == HttpStatus.NOT_FOUND.value());
+  }
+
+  /** Whether the broker lacks the object. A server that lacks the route responds with 404 too. */
+  public boolean isNotFound() {
+    return status == HttpStatus.NOT_FOUND.value() && !text("code").equals("INVALID_REQUEST");
+  }
+
+  /** Returns this response if it is a success, and otherwise throws its error. */
+  public BrokerResponse orThrow() {
+    if (!ok()) {
+      throw new BrokerRefusalException(this);
+    }
+    return this;
+  }
+
+  /** Adds the member {@code broker} to a successful response that is a JSON object. */
+  public BrokerResponse from(String broker) {
+    return ok() && body.startsWith("{")
+        ? new BrokerResponse(
+            status, type, read(ObjectNode.class).put(BrokerResolver.BROKER, broker).toString())
+        : this;
   }
 }

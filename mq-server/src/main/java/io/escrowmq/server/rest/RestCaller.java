@@ -38,6 +38,9 @@ public record RestCaller(HttpServletRequest request) {
   /** The request attribute with the reason from the request's body. */
   public static final String REASON = "io.escrowmq.reason";
 
+  /** The request attribute that is true if a server of this cluster has signed the request. */
+  public static final String FROM_PEER = "io.escrowmq.from-peer";
+
   private static final Pattern NAME =
       Pattern.compile("[^@\\s\\p{Cntrl}]{1,60}@[^@\\s\\p{Cntrl}]{1,60}");
 

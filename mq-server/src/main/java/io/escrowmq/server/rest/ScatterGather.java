@@ -8,9 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
+import org.springframework.util.NumberUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -48,6 +50,8 @@ public record ScatterGather(
   public BrokerResponse run(MergeFunction function) {
     try {
       return function.merge(this);
+    } catch (BrokerRefusalException e) {
+      return e.response();
     } catch (HttpProblemException e) {
       return BrokerResponse.of(
           new ApiException(HttpStatus.valueOf(e.statusCode()), e.code(), e.detail(), e.hint()));
@@ -62,7 +66,7 @@ public record ScatterGather(
   }
 
   /** Returns a copy of this request with a different body. */
-  public ScatterGather withBody(Record changed) {
+  public ScatterGather withBody(Object changed) {
     return new ScatterGather(
         brokers, method, parameters, ByteBuffer.wrap(JSON.writeValueAsBytes(changed)), transport);
   }
@@ -77,8 +81,36 @@ public record ScatterGather(
     return transport.send(broker, changedParameters, bodyBytes());
   }
 
-  /** Sends the request to each broker in turn, and returns the responses by broker name. */
+  /** Returns the value of a query parameter, unless it is absent or blank. */
+  public Optional<String> parameter(String name) {
+    return Optional.ofNullable(parameters.apply(name)).filter(it -> !it.isBlank());
+  }
+
+  /** Returns the parameter {@code limit}. The brokers check its range. */
+  public int limit(int defaultLimit) {
+    try {
+      return parameter("limit")
+          .map(it -> NumberUtils.parseNumber(it, Integer.class))
+          .orElse(defaultLimit);
+    } catch (NumberFormatException _) {
+      throw ApiException.invalid(
+          "'limit' must be an integer", "Correct the parameter, or omit it.");
+    }
+  }
+
+  /** Sends the request to all brokers at once. */
+  public BrokerResponses gather() {
+    return BrokerResponses.gather(brokers, this::send);
+  }
+
+  /**
+   * Sends a read to all brokers at once, or a change to each broker in turn, and returns the
+   * responses by broker name.
+   */
   public Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
+    if (method.equals("GET")) {
+      return BrokerResponses.gather(brokers, it -> send(it, changedParameters)).byBroker();
+    }
     Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));
     return responses;

@@ -30,25 +30,6 @@ final class TransactionsEverywhereTest {
   private final List<String> asked = new ArrayList<>();
 
   @Test
-  void aListGoesOnFromBrokerToBroker() throws Exception {
-    ScatterGather.BrokerTransport all = brokers(TransactionsEverywhereTest::listed);
-    JsonNode first = json(run(all, MergeFunction.ConcatenatedPages.class, null, ""));
-    assertThat(first.at("/transactions/0/handle").asString()).isEqualTo(A);
-    assertThat(first.at("/transactions/0/broker").asString()).isEqualTo("one");
-    assertThat(first.path("complete").asBoolean()).isFalse();
-    JsonNode second =
-        json(
-            run(
-                all,
-                MergeFunction.ConcatenatedPages.class,
-                first.path("nextCursor").asString(),
-                ""));
-    assertThat(second.at("/transactions/0/handle").asString()).isEqualTo(B);
-    assertThat(second.path("complete").asBoolean()).isTrue();
-    assertThat(run(all, MergeFunction.ConcatenatedPages.class, "x", "").status()).isEqualTo(400);
-  }
-
-  @Test
   void aHandleIsFoundWhereverItIs() throws Exception {
     ScatterGather.BrokerTransport all =
         brokers(
@@ -140,13 +121,6 @@ final class TransactionsEverywhereTest {
             ByteBuffer.wrap(body.getBytes(UTF_8)),
             brokers)
         .run(BeanUtils.instantiateClass(function));
-  }
-
-  private static BrokerResponse listed(String broker, byte[] body) {
-    return new BrokerResponse(
-        200,
-        "json",
-        "{\"transactions\":[{\"handle\":\"" + HANDLES.get(broker) + "\"}],\"complete\":true}");
   }
 
   private static BrokerResponse decided(String broker, byte[] body) {

@@ -102,10 +102,7 @@ final class DeadLetterCommand extends ParentCommand {
     return api.print(
         answer,
         out -> {
-          // The reasons cover one broker, and would contradict a list from several.
-          if (answer.findValue("broker") == null) {
-            printCauses(api.get(path(group) + "/reasons", filterOptions.query()), out);
-          }
+          printCauses(api.get(path(group) + "/reasons", filterOptions.query()), out);
           table(answer.path("deadLetters")).print(out);
           PagedQueries.printMoreHint(out, answer);
         });

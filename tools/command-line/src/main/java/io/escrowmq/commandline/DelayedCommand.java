@@ -22,7 +22,7 @@ final class DelayedCommand extends ParentCommand {
   private static final String ID = "The id as printed by 'list'";
   private static final int MAX_PAGE = 500;
 
-  @Command(name = "list", description = "Lists the delayed messages of each broker, soonest first.")
+  @Command(name = "list", description = "Lists the delayed messages, soonest first.")
   int list(
       @Mixin AdminApiClient api,
       @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic")

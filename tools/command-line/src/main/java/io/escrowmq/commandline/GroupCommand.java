@@ -23,6 +23,7 @@ final class GroupCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists all groups.")
   int list(@Mixin AdminApiClient api) {
+    api.missingBrokers.tolerate();
     JsonNode answer = api.get("/api/v1/groups");
     return api.print(answer, out -> GroupReport.printList(answer, out));
   }
@@ -38,6 +39,7 @@ final class GroupCommand extends ParentCommand {
       aliases = "describe",
       description = "Shows a group's lag with its cause and age, and the state of each queue.")
   int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
+    api.missingBrokers.tolerate();
     JsonNode answer = api.get(path(group));
     return api.print(answer, out -> GroupReport.printDetails(answer, out));
   }

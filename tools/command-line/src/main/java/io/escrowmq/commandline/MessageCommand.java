@@ -86,7 +86,7 @@ final class MessageCommand extends ParentCommand {
   private static int printFound(
       AdminApiClient api, JsonNode answer, @Nullable String topic, @Nullable String key) {
     answer.path("note").stringValueOpt().ifPresent(note -> api.err().println("mq: " + note));
-    if (answer.path("messages").isEmpty()) {
+    if (answer.path("messages").isEmpty() && answer.path("missingBrokers").isEmpty()) {
       throw notFound(topic, key);
     }
     return api.print(

@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.GroupReport;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.topics.RetentionOptions;
@@ -99,7 +100,14 @@ final class TopicCommand extends ParentCommand {
               .ifPresent(type -> out.println("Message type: " + type));
           RetentionText.describe(answer, out);
           new ConsoleTable("QUEUE", "MIN OFFSET", "MAX OFFSET", "MESSAGES")
-              .rows(answer.path("queues"), "queue", "minOffset", "maxOffset", "messages")
+              .rows(
+                  answer.path("queues"),
+                  it ->
+                      List.of(
+                          GroupReport.queue(it),
+                          it.path("minOffset").asLong(),
+                          it.path("maxOffset").asLong(),
+                          it.path("messages").asLong()))
               .print(out);
           if (!answer.path("readers").isEmpty()) {
             printReaders(answer, out);

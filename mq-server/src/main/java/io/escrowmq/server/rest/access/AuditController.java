@@ -4,8 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.overview.FieldChange;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.CsvFormat;
+import io.escrowmq.server.rest.JsonFigures;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.SortedExportMerge;
+import io.escrowmq.server.rest.SortedPageMerge;
+import io.escrowmq.server.rest.StreamMergedBy;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.audit.AuditEntry;
 import io.escrowmq.spi.protocol.audit.AuditLog;
@@ -127,6 +132,7 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
 
   /** Lists operators' changes, newest first. */
   @GetMapping
+  @MergedBy(AuditPages.class)
   Entries list(AuditQuery query) {
     AuditLog.Page page =
         log()
@@ -144,6 +150,7 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
    * export.
    */
   @GetMapping("/export")
+  @StreamMergedBy(SortedExportMerge.NewestFirst.class)
   void export(AuditQuery query, HttpServletResponse response) throws IOException {
     AuditLog log = log();
     AuditLog.Page page = log.entries(query.query(time, AuditLog.MAX_LIMIT, Optional.empty()));
@@ -168,5 +175,11 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
 
   private AuditLog log() {
     return brokers.current().operations().auditLog();
+  }
+
+  static final class AuditPages extends SortedPageMerge {
+    AuditPages() {
+      super("entries", DEFAULT_LIMIT, JsonFigures.byTime("at").reversed());
+    }
   }
 }

@@ -1,12 +1,19 @@
 package io.escrowmq.server.rest.decisions;
 
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
+import io.escrowmq.server.rest.ClusterCursor;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.decisions.DecisionsController.BulkDecisionRequest;
 import io.escrowmq.server.rest.decisions.DecisionsController.Result;
+import io.escrowmq.server.rest.decisions.SelectedTransactions.GroupCount;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,25 +30,19 @@ public final class DecisionsMerge implements MergeFunction {
   public BrokerResponse merge(ScatterGather request) {
     BulkDecisionRequest decision = request.body(BulkDecisionRequest.class);
     if (Boolean.TRUE.equals(decision.preview()) && decision.all() != null) {
-      return MergeFunction.ConcatenatedPages.page(
-          request.brokers(),
-          decision.cursor(),
-          (broker, cursor) ->
-              request
-                  .withBody(
-                      withHandles(decision, decision.handles(), cursor.isEmpty() ? null : cursor))
-                  .send(broker));
+      return previewAll(request, decision);
     }
     List<String> unknown = new ArrayList<>(orEmpty(decision.handles()));
-    List<BrokerResponse> responses = new ArrayList<>();
+    Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     List<Result> parts = new ArrayList<>();
     for (String broker : request.brokers()) {
       BrokerResponse response = request.withBody(withHandles(decision, unknown, null)).send(broker);
+      responses.put(broker, response);
       if (!response.ok()) {
-        return response;
+        continue;
       }
       Result part = response.read(Result.class);
-      responses.add(response);
+
       parts.add(part);
       if (part.applied()) {
         unknown.retainAll(
@@ -56,7 +57,63 @@ public final class DecisionsMerge implements MergeFunction {
         break;
       }
     }
-    return BrokerResponse.merged(sum(parts, unknown), responses);
+    return result(new BrokerResponses(responses), parts, unknown);
+  }
+
+  /** A missing broker matters only if it may have one of the transactions. */
+  private static BrokerResponse result(
+      BrokerResponses responses, List<Result> parts, List<String> unknown) {
+    List<String> _ = responses.answering();
+    Result sum = sum(parts, unknown);
+    if (!unknown.isEmpty() && !responses.missing().isEmpty()) {
+      String broker = responses.missing().getFirst();
+      BrokerResponse failure = responses.of(broker);
+      return failure.withDetail(
+          "%s transactions are done, but %s may be on broker %s: %s"
+              .formatted(
+                  sum.applied() ? sum.count() : 0, unknown.size(), broker, failure.text("detail")),
+          " Then repeat the request: decisions that were already made are kept.");
+    }
+    return BrokerResponse.merged(sum, responses.byBroker().values());
+  }
+
+  private static BrokerResponse previewAll(ScatterGather request, BulkDecisionRequest decision) {
+    BrokerResponses pages =
+        ClusterCursor.parse(request.brokers(), decision.cursor())
+            .gather((broker, cursor) ->
+                request
+                    .withBody(
+                        withHandles(decision, decision.handles(), cursor.isEmpty() ? null : cursor))
+                    .send(broker))
+            .requireAll();
+    return pages.merged(
+        preview(List.copyOf(pages.bodies(Result.class).values()), ClusterCursor.after(pages)));
+  }
+
+  private static Result preview(List<Result> parts, @Nullable String cursor) {
+    Map<List<Object>, GroupCount> kinds = new LinkedHashMap<>();
+    concat(parts, Result::kinds)
+        .forEach(it ->
+            kinds.merge(
+                List.of(it.producerGroup(), it.topic(), it.state()),
+                it,
+                (a, b) ->
+                    new GroupCount(
+                        a.producerGroup(),
+                        a.topic(),
+                        a.state(),
+                        a.count() + b.count(),
+                        Collections.min(List.of(a.oldestAt(), b.oldestAt())),
+                        Collections.max(List.of(a.newestAt(), b.newestAt())))));
+    return Result.ofPreview(
+        kinds.values().stream()
+            .sorted(
+                Comparator.comparingLong(GroupCount::count)
+                    .reversed()
+                    .thenComparing(GroupCount::producerGroup))
+            .toList(),
+        concat(parts, Result::handles),
+        cursor);
   }
 
   private static BulkDecisionRequest withHandles(
@@ -69,7 +126,7 @@ public final class DecisionsMerge implements MergeFunction {
   private static Result sum(List<Result> parts, List<String> unknown) {
 
     if (!parts.getLast().applied()) {
-      return Result.ofPreview(concat(parts, Result::kinds), concat(parts, Result::handles), null);
+      return preview(parts, null);
     }
     List<BulkDecisionRunner.Refusal> refused = concat(parts, Result::refused);
     refused.removeIf(it -> it.code().equals(NOT_FOUND));

@@ -1,47 +1,27 @@
 package io.escrowmq.server.rest.forwarding;
 
-import io.escrowmq.http.api.ContentType;
-import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.PlannerClient;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerRefusalException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerStreams;
 import io.escrowmq.server.rest.MergeFunction;
-import io.escrowmq.server.rest.OmissionNotice;
 import io.escrowmq.server.rest.QueryParameterCheck;
-import io.escrowmq.server.rest.ResponseHeaders;
-import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.forwarding.RouteResolver.Route;
 import io.escrowmq.server.settings.EscrowSettings;
-import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.springframework.beans.BeanUtils;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.http.HttpHeaders;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
@@ -56,38 +36,22 @@ import org.springframework.web.filter.OncePerRequestFilter;
 @Component
 public final class ClusterForwardingFilter extends OncePerRequestFilter {
 
-  private static final List<String> FORWARDED_HEADERS =
-      List.of(
-          HttpHeaders.CONTENT_TYPE,
-          HttpHeaders.CACHE_CONTROL,
-          HttpHeaders.CONTENT_DISPOSITION,
-          ResponseHeaders.BUFFERING,
-          ResponseHeaders.TRAIL_COMPLETE,
-          OmissionNotice.HEADER);
-
-  /** The request attribute with the timeout of the requests to other servers. */
-  private static final String TIMEOUT_ATTRIBUTE =
-      ClusterForwardingFilter.class.getName() + ".timeout";
-
   private final NodeLifecycle lifecycle;
-  private final PeerHttpClientProvider peers;
-  private final ForwardedRequestFilter forwardedRequestFilter;
+  private final BrokerHttpClient client;
   private final RouteResolver routeResolver;
   private final Duration plannerTimeout;
 
   /** The merge functions that have dependencies. */
-  private final ObjectProvider<MergeFunction> mergeBeans;
+  private final BeanFactory mergeBeans;
 
   ClusterForwardingFilter(
       NodeLifecycle lifecycle,
-      PeerHttpClientProvider peers,
-      ForwardedRequestFilter forwardedRequestFilter,
+      BrokerHttpClient client,
       RouteResolver routeResolver,
       EscrowSettings settings,
-      ObjectProvider<MergeFunction> mergeBeans) {
+      BeanFactory mergeBeans) {
     this.lifecycle = lifecycle;
-    this.peers = peers;
-    this.forwardedRequestFilter = forwardedRequestFilter;
+    this.client = client;
     this.routeResolver = routeResolver;
     this.plannerTimeout = PlannerClient.responseTimeout(settings.jobs().planTimeout());
     this.mergeBeans = mergeBeans;
@@ -103,7 +67,8 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     }
     Route route = routeResolver.of(request);
     request.setAttribute(
-        TIMEOUT_ATTRIBUTE, route.usesPlanner() ? plannerTimeout : PeerHttpClientProvider.TIMEOUT);
+        PeerRequest.TIMEOUT_ATTRIBUTE,
+        route.usesPlanner() ? plannerTimeout : PeerHttpClientProvider.TIMEOUT);
     if (route.answeredBy() != RouteTarget.THIS_SERVER) {
       // Forwarding and merging drop the brokers' response headers.
       QueryParameterCheck.reportIgnored(request, response, route.parameters());
@@ -148,6 +113,15 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
           new ParameterOverrideRequest(request, BrokerResolver.BROKER, only),
           response,
           chain);
+    } else if (route.streamMerge().isPresent()) {
+      PeerRequest copy = PeerRequest.of(request);
+      try (BrokerStreams streams =
+          new BrokerStreams(
+              cluster.brokers(), broker -> client.open(cluster, broker, copy, new byte[0]))) {
+        instance(route.streamMerge().get()).merge(streams, response);
+      } catch (BrokerRefusalException e) {
+        write(response, e.response());
+      }
     } else if (route.merge().isPresent()) {
       write(response, scatter(cluster, route.merge().get(), request));
     } else {
@@ -170,184 +144,32 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     if (cluster.localBroker(broker).isPresent()) {
       chain.doFilter(request, response);
     } else if (route.streamed()) {
-      streamFromBroker(cluster, broker, request, response);
+      BrokerStreams.relay(
+          client.open(
+              cluster, broker, PeerRequest.of(request), request.getInputStream().readAllBytes()),
+          response);
     } else {
       write(response, forward(cluster, broker, request, request.getInputStream().readAllBytes()));
     }
   }
 
-  /**
-   * Streams a response of any length to the client. If the broker's response is cut off, so is this
-   * one.
-   */
-  private void streamFromBroker(
-      ClusterServer cluster,
-      String broker,
-      HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException {
-    HttpResponse<InputStream> brokerResponse =
-        send(
-            cluster,
-            broker,
-            request,
-            request.getInputStream().readAllBytes(),
-            BodyHandlers.ofInputStream());
-    response.setStatus(brokerResponse.statusCode());
-    for (String header : FORWARDED_HEADERS) {
-      brokerResponse
-          .headers()
-          .firstValue(header)
-          .ifPresent(value -> response.setHeader(header, value));
-    }
-    try (InputStream body = brokerResponse.body()) {
-      copy(body, response.getOutputStream());
-    }
-  }
-
-  /**
-   * Returns the content type of a forwarded request, which is always JSON. The client's charset is
-   * kept only for paths that end in {@code /messages}, because only message bodies may use another
-   * charset than UTF-8.
-   */
-  private static String contentType(HttpServletRequest request) {
-    return ContentType.of(request.getHeader(HttpHeaders.CONTENT_TYPE))
-        .charset()
-        .filter(_ -> request.getRequestURI().endsWith("/messages"))
-        .map(charset -> "application/json; charset=" + charset.name())
-        .orElse("application/json");
-  }
-
-  /** Copies the stream, and flushes whenever no more input is available. */
-  private static void copy(InputStream from, OutputStream to) throws IOException {
-    byte[] buffer = new byte[8192];
-    for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
-      to.write(buffer, 0, length);
-      if (from.available() == 0) {
-        to.flush();
-      }
-    }
-  }
-
-  /**
-   * Lets a merge function send the request to the brokers and combine their responses. HEAD is
-   * forwarded as GET, because merging needs the response bodies.
-   */
+  /** Lets a merge function send the request to the brokers and combine their responses. */
   private BrokerResponse scatter(
-      ClusterServer cluster, Class<? extends MergeFunction> function, HttpServletRequest original)
+      ClusterServer cluster, Class<? extends MergeFunction> function, HttpServletRequest request)
       throws IOException {
-    HttpServletRequest request =
-        new HttpServletRequestWrapper(original) {
-          @Override
-          public String getMethod() {
-            return super.getMethod().equals("HEAD") ? "GET" : super.getMethod();
-          }
-        };
-    ScatterGather.BrokerTransport transport =
-        (broker, parameters, body) -> {
-          HttpServletRequest changed = request;
-          for (Map.Entry<String, String> parameter : parameters.entrySet()) {
-            changed =
-                new ParameterOverrideRequest(changed, parameter.getKey(), parameter.getValue());
-          }
-          return forward(cluster, broker, changed, body);
-        };
-    ByteBuffer content = ByteBuffer.wrap(request.getInputStream().readAllBytes());
-    return new ScatterGather(
-            cluster.brokers(), request.getMethod(), request::getParameter, content, transport)
-        .run(
-            mergeBeans.stream()
-                .filter(function::isInstance)
-                .findFirst()
-                .orElseGet(() -> BeanUtils.instantiateClass(function)));
+    byte[] body = request.getInputStream().readAllBytes();
+    return client.scatter(cluster, PeerRequest.of(request), body).run(instance(function));
+  }
+
+  private <T> T instance(Class<T> function) {
+    return mergeBeans
+        .getBeanProvider(function)
+        .getIfAvailable(() -> BeanUtils.instantiateClass(function));
   }
 
   private BrokerResponse forward(
       ClusterServer cluster, String broker, HttpServletRequest request, byte[] body) {
-    try {
-      HttpResponse<String> brokerResponse =
-          send(cluster, broker, request, body, BodyHandlers.ofString());
-      return new BrokerResponse(
-          brokerResponse.statusCode(),
-          brokerResponse.headers().firstValue("Content-Type").orElse("application/json"),
-          brokerResponse.body());
-    } catch (ApiException e) {
-      return BrokerResponse.of(e);
-    }
-  }
-
-  private <T> HttpResponse<T> send(
-      ClusterServer cluster,
-      String broker,
-      HttpServletRequest request,
-      byte[] body,
-      BodyHandler<T> reader) {
-    if (!cluster.brokers().contains(broker)) {
-      throw ApiException.notFound(
-          "BROKER_NOT_FOUND",
-          "There is no broker " + broker,
-          "The brokers are " + cluster.brokers() + ".");
-    }
-    ServerState server =
-        cluster
-            .serverOf(broker)
-            .filter(it -> !it.http().isEmpty())
-            .orElseThrow(() ->
-                ApiException.unavailable(
-                    "NOT_SERVING",
-                    "No server serves broker " + broker + " at the moment",
-                    "Retry in a few seconds; './mq cluster show' shows which server serves"
-                        + " each broker."));
-    try {
-      return peers.http().send(forwarded(cluster, server, broker, request, body), reader);
-    } catch (IOException e) {
-      throw new ApiException(
-          HttpStatus.BAD_GATEWAY,
-          "NOT_SERVING",
-          "Server " + server.name() + " at " + server.http() + " did not respond: " + e,
-          "Retry in a few seconds: if the server is down, another server takes over its"
-              + " brokers.");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new UncheckedIOException(new IOException("interrupted", e));
-    }
-  }
-
-  private HttpRequest forwarded(
-      ClusterServer cluster,
-      ServerState server,
-      String broker,
-      HttpServletRequest request,
-      byte[] body) {
-    StringBuilder query = new StringBuilder();
-    for (Map.Entry<String, String[]> parameter : request.getParameterMap().entrySet()) {
-      if (!parameter.getKey().equals(BrokerResolver.BROKER)) {
-        for (String value : parameter.getValue()) {
-          query.append(encode(parameter.getKey())).append('=').append(encode(value)).append('&');
-        }
-      }
-    }
-    query.append(BrokerResolver.BROKER).append('=').append(encode(broker));
-    URI uri =
-        URI.create(peers.scheme() + "://" + server.http() + request.getRequestURI() + "?" + query);
-    HttpRequest.Builder forwarded =
-        HttpRequest.newBuilder(uri)
-            .timeout((Duration) request.getAttribute(TIMEOUT_ATTRIBUTE))
-            .header("Content-Type", contentType(request))
-            .method(request.getMethod(), BodyPublishers.ofByteArray(body));
-    new RestCaller(request).traceHeaders().properties().forEach(forwarded::header);
-    String user = request.getHeader(HttpHeaders.AUTHORIZATION);
-    if (user != null) {
-      forwarded.header(HttpHeaders.AUTHORIZATION, user);
-    }
-    forwardedRequestFilter
-        .header(cluster, broker, request, uri)
-        .ifPresent(client -> forwarded.header(ForwardedRequestFilter.HEADER, client));
-    return forwarded.build();
-  }
-
-  private static String encode(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    return client.forward(cluster, broker, PeerRequest.of(request), body);
   }
 
   private static void write(HttpServletResponse response, BrokerResponse brokerResponse)
@@ -355,36 +177,5 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     response.setStatus(brokerResponse.status());
     response.setContentType(brokerResponse.type());
     response.getOutputStream().write(brokerResponse.body().getBytes(StandardCharsets.UTF_8));
-  }
-
-  /**
-   * Posts a body to a path of a broker's REST API, with the credentials of the original request.
-   *
-   * @throws ApiException if the broker is unavailable or rejects the call
-   */
-  public BrokerResponse post(
-      ClusterServer cluster, String broker, HttpServletRequest original, String path, Record body) {
-    HttpServletRequest request =
-        new HttpServletRequestWrapper(original) {
-          @Override
-          public String getMethod() {
-            return "POST";
-          }
-
-          @Override
-          public String getRequestURI() {
-            return getContextPath() + path;
-          }
-        };
-    BrokerResponse response =
-        forward(cluster, broker, request, JsonRequests.MAPPER.writeValueAsBytes(body));
-    if (!response.ok()) {
-      throw new ApiException(
-          HttpStatus.valueOf(response.status()),
-          response.text("code"),
-          response.text("detail"),
-          response.text("hint"));
-    }
-    return response;
   }
 }

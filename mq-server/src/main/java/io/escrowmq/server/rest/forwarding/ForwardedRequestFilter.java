@@ -4,6 +4,7 @@ import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import jakarta.servlet.FilterChain;
@@ -12,7 +13,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -69,6 +69,7 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
       throws ServletException, IOException {
     String header = request.getHeader(HEADER);
     Optional<String> client = header == null ? Optional.empty() : verifiedAddress(header, request);
+    request.setAttribute(RestCaller.FROM_PEER, client.isPresent());
     chain.doFilter(
         client
             .<HttpServletRequest>map(address -> new ClientAddressRequest(request, address))
@@ -80,9 +81,8 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
    * Returns the header that identifies the client to the broker's server, or empty if the shared
    * key is unavailable.
    */
-  Optional<String> header(
-      ClusterServer cluster, String broker, HttpServletRequest request, URI target) {
-    String address = InetAddress.ofLiteral(request.getRemoteAddr()).getHostAddress();
+  Optional<String> header(ClusterServer cluster, String broker, PeerRequest request, URI target) {
+    String address = request.clientAddress();
     String timeMs = Long.toString(time.nowMs());
     String path = target.getRawPath();
     @Nullable String query = target.getRawQuery();
@@ -103,7 +103,14 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
     String path = request.getRequestURI();
     @Nullable String query = request.getQueryString();
     return key(cluster, broker)
-        .map(key -> hmac(key, parts[0], parts[1], request, path, query))
+        .map(key ->
+            hmac(
+                key,
+                parts[0],
+                parts[1],
+                PeerRequest.of(request).to(request.getMethod(), path),
+                path,
+                query))
         .filter(code ->
             MessageDigest.isEqual(
                 code.getBytes(StandardCharsets.UTF_8), parts[2].getBytes(StandardCharsets.UTF_8)))
@@ -137,7 +144,7 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
       byte[] key,
       String address,
       String timeMs,
-      HttpServletRequest request,
+      PeerRequest request,
       String path,
       @Nullable String query) {
     String text =
@@ -145,10 +152,10 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
             "\n",
             address,
             timeMs,
-            request.getMethod(),
+            request.method(),
             path,
             Objects.requireNonNullElse(query, ""),
-            Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), ""));
+            request.headers().getOrDefault(HttpHeaders.AUTHORIZATION, ""));
     Mac mac = HashFunctions.newHmacSha256(key);
     return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
   }

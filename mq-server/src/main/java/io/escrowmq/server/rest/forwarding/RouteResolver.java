@@ -2,9 +2,11 @@ package io.escrowmq.server.rest.forwarding;
 
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
+import io.escrowmq.server.rest.BrokerStreams;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.QueryParameterCheck;
+import io.escrowmq.server.rest.StreamMergedBy;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Arrays;
@@ -30,7 +32,8 @@ import org.springframework.web.util.ServletRequestPathUtils;
 record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
   private static final Route LOCAL_ROUTE =
-      new Route(RouteTarget.THIS_SERVER, false, false, Optional.empty(), Set.of());
+      new Route(
+          RouteTarget.THIS_SERVER, false, false, Optional.empty(), Optional.empty(), Set.of());
 
   /**
    * A route of the REST API.
@@ -39,6 +42,7 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
    * @param streamed whether the response is streamed and can have any length
    * @param usesPlanner whether the route declares {@link UsesPlanner}
    * @param merge the function that the route declares with {@link MergedBy}
+   * @param streamMerge the function that the route declares with {@link StreamMergedBy}
    * @param parameters the names of the query parameters
    */
   record Route(
@@ -46,6 +50,7 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
       boolean streamed,
       boolean usesPlanner,
       Optional<Class<? extends MergeFunction>> merge,
+      Optional<Class<? extends BrokerStreams.StreamMerge>> streamMerge,
       Set<String> parameters) {
 
     static Route of(HandlerMethod handler) {
@@ -61,6 +66,8 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
           streamed,
           handler.hasMethodAnnotation(UsesPlanner.class),
           Optional.ofNullable(handler.getMethodAnnotation(MergedBy.class)).map(MergedBy::value),
+          Optional.ofNullable(handler.getMethodAnnotation(StreamMergedBy.class))
+              .map(StreamMergedBy::value),
           QueryParameterCheck.knownNames(handler));
     }
   }

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.spi.protocol.security.Role;
@@ -17,7 +18,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/clients")
 record ClientController(BrokerResolver brokers) {
 
-  private static final int DEFAULT_LIMIT = 100;
+  static final int DEFAULT_LIMIT = 100;
 
   /**
    * The filter for clients.
@@ -39,12 +40,19 @@ record ClientController(BrokerResolver brokers) {
 
   /** Lists the connected clients that belong to a group. */
   @GetMapping
+  @MergedBy(ClientListMerge.class)
   Clients list(ClientQuery query) {
     int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
+    return page(
+        ClientView.all(brokers.current().operations().groups()),
+        ResultPage.PageRequest.of(limit, query.cursor(), query.search()));
+  }
+
+  static Clients page(List<ClientView> clients, ResultPage.PageRequest request) {
     ResultPage<ClientView> page =
         ResultPage.of(
-            ClientView.all(brokers.current().operations().groups()),
-            ResultPage.PageRequest.of(limit, query.cursor(), query.search()),
+            clients,
+            request,
             ClientView::clientId,
             client -> client.clientId() + " " + client.address());
     return new Clients(page.entries(), page.total(), page.nextCursor());

@@ -1,8 +1,10 @@
 package io.escrowmq.server.rest.groups;
 
+import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.ResultPage;
@@ -42,8 +44,6 @@ import org.springframework.http.HttpStatus;
 final class GroupMerges {
 
   private static final Map<String, String> CREATE = Map.of("create", "true");
-  private static final List<Cause> BY_URGENCY =
-      List.of(Cause.PAUSED, Cause.BLOCKED, Cause.FAILING, Cause.NO_MEMBER, Cause.SLOW, Cause.NONE);
 
   private GroupMerges() {}
 
@@ -113,7 +113,7 @@ final class GroupMerges {
           a.lag() + b.lag(),
           combine(a.lagMs(), b.lagMs(), Math::max),
           combine(a.waitingForRetry(), b.waitingForRetry(), Long::sum),
-          combine(a.cause(), b.cause(), GroupMerges::moreUrgent));
+          combine(a.cause(), b.cause(), GroupLags::moreUrgent));
     }
 
     private static <T> @Nullable T combine(
@@ -156,7 +156,7 @@ final class GroupMerges {
           parts.stream().mapToLong(GroupDetails::lag).sum(),
           parts.stream().mapToLong(GroupDetails::lagMs).max().orElse(0),
           parts.stream().mapToLong(GroupDetails::waitingForRetry).sum(),
-          parts.stream().map(GroupDetails::cause).reduce(Cause.NONE, GroupMerges::moreUrgent),
+          parts.stream().map(GroupDetails::cause).reduce(Cause.NONE, GroupLags::moreUrgent),
           parts.stream().map(GroupDetails::sharedClientIds).reduce(List.of(), GroupMerges::union),
           consumers,
           queues,
@@ -186,13 +186,13 @@ final class GroupMerges {
     public BrokerResponse merge(ScatterGather request) {
       Reset reset = request.body(Reset.class);
       if (reset.queue() != null) {
-        throw new ApiException(
-            HttpStatus.BAD_REQUEST,
-            "BROKER_NEEDED",
-            "Each broker has its own queue " + reset.queue(),
-            "Add broker=NAME, or --broker NAME, with one of "
-                + String.join(", ", request.brokers())
-                + ".");
+        Reset probe =
+            new Reset(reset.topic(), "LATEST", null, reset.queue(), null, true, null, null);
+        return request.send(
+            new BrokerResponses(sendCreating(request.withBody(probe)))
+                .havingQueue(reset.queue())
+                .onlyOwner(),
+            CREATE);
       }
       Map<String, BrokerResponse> previews =
           sendCreating(request.withBody(copy(reset, true, null)));
@@ -328,18 +328,11 @@ final class GroupMerges {
   }
 
   private static List<String> missing(Map<String, BrokerResponse> responses) {
-    return responses.entrySet().stream()
-        .filter(it -> !it.getValue().ok() && !isNotFound(it.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
+    return new BrokerResponses(responses).missing();
   }
 
   private static boolean isNotFound(BrokerResponse response) {
     return response.status() == HttpStatus.NOT_FOUND.value();
-  }
-
-  private static Cause moreUrgent(Cause a, Cause b) {
-    return BY_URGENCY.indexOf(a) <= BY_URGENCY.indexOf(b) ? a : b;
   }
 
   private static List<String> union(List<String> a, List<String> b) {

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.jobs;
 
 import io.escrowmq.server.jobs.JobStatus;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
 import java.util.Collection;
@@ -24,21 +25,16 @@ final class JobMerges {
   static final class ListMerge implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
-      Collection<BrokerResponse> responses = request.sendToAll(Map.of()).values();
-      return failure(responses)
-          .orElseGet(() -> {
-            Map<String, List<JobStatus>> parts =
-                responses.stream()
-                    .flatMap(it -> it.read(JobController.JobList.class).jobs().stream())
-                    .collect(
-                        Collectors.groupingBy(JobStatus::name, TreeMap::new, Collectors.toList()));
-            return BrokerResponse.merged(
-                new JobController.JobList(
-                    parts.values().stream()
-                        .map(it -> JobStatus.merge(it, responses.size()))
-                        .toList()),
-                responses);
-          });
+      BrokerResponses responses = request.gather();
+      Map<String, List<JobStatus>> parts =
+          responses.bodies(JobController.JobList.class).values().stream()
+              .flatMap(it -> it.jobs().stream())
+              .collect(Collectors.groupingBy(JobStatus::name, TreeMap::new, Collectors.toList()));
+      return responses.merged(
+          new JobController.JobList(
+              parts.values().stream()
+                  .map(it -> JobStatus.merge(it, responses.answering().size()))
+                  .toList()));
     }
   }
 

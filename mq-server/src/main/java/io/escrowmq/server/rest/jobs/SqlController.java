@@ -12,7 +12,7 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.NotFoundErrors;
-import io.escrowmq.server.rest.forwarding.ClusterForwardingFilter;
+import io.escrowmq.server.rest.forwarding.BrokerHttpClient;
 import io.escrowmq.server.rest.forwarding.UsesPlanner;
 import io.escrowmq.server.rest.jobs.SamplePage.SampleRequest;
 import io.escrowmq.spi.storage.Registration;
@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -39,7 +40,7 @@ final class SqlController {
 
   private final BrokerResolver brokers;
   private final JobSupervisor supervisor;
-  private final ClusterForwardingFilter forwarding;
+  private final BrokerHttpClient forwarding;
   private final TimeSource time;
   private final TrialLimiter trials = new TrialLimiter();
 
@@ -61,7 +62,7 @@ final class SqlController {
   SqlController(
       BrokerResolver brokers,
       JobSupervisor supervisor,
-      ClusterForwardingFilter forwarding,
+      BrokerHttpClient forwarding,
       TimeSource time) {
     this.time = time;
     this.brokers = brokers;
@@ -146,7 +147,10 @@ final class SqlController {
           .<Function<SampleRequest, SamplePage>>map(broker ->
               request ->
                   forwarding
-                      .post(cluster, broker, brokers.request(), SAMPLE_PATH, request)
+                      .request(brokers.request(), "POST", SAMPLE_PATH, Map.of())
+                      .withBody(request)
+                      .send(broker)
+                      .orThrow()
                       .read(SamplePage.class))
           .toList();
     }

@@ -1,7 +1,9 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.BrokerStreams;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.StreamMergedBy;
 import io.escrowmq.server.rest.bodies.BodyPreview;
 import io.escrowmq.server.rest.bodies.DecompressedBody;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -35,6 +37,7 @@ record BodyDownloadController(BrokerResolver brokers) {
    * @param offset the message's offset in the queue
    */
   @GetMapping("/api/v1/messages/{topic}/{queue}/{offset}/body")
+  @StreamMergedBy(BrokerStreams.OnlyMatch.class)
   void download(
       @PathVariable String topic,
       @PathVariable int queue,

@@ -2,9 +2,11 @@ package io.escrowmq.server.rest.messages;
 
 import static io.escrowmq.broker.runtime.BrokerExceptions.await;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -65,7 +67,15 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
       @Nullable Long waitMs,
       @Nullable Long leaseMs,
       @Nullable Boolean ordered,
-      @Nullable Boolean join) {}
+      @Nullable Boolean join) {
+    int checkedMax() {
+      return (int) number("max", max, DEFAULT_MESSAGES, 1, MAX_MESSAGES);
+    }
+
+    long checkedWaitMs() {
+      return number("waitMs", waitMs, 0, 0, MAX_WAIT_MS);
+    }
+  }
 
   /**
    * Leased messages; none if no message arrived in time.
@@ -74,8 +84,14 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    */
   record Received(List<WholeMessage> messages, List<DeliveryReceipt> receipts) {}
 
-  /** Identifies one delivery of a message. */
-  record DeliveryReceipt(int queue, long offset, long popTimeMs, int generation) {}
+  /**
+   * Identifies one delivery of a message.
+   *
+   * @param broker only if the response combines several brokers
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record DeliveryReceipt(
+      int queue, long offset, long popTimeMs, int generation, @Nullable String broker) {}
 
   /** Deliveries of one topic. */
   record SettleRequest(
@@ -95,6 +111,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    * @param group the consumer group
    */
   @PostMapping("/receive")
+  @MergedBy(ConsumeMerges.Receive.class)
   Received receive(@PathVariable String group, @RequestBody ReceiveRequest input) {
     PopRequest request =
         new PopRequest(
@@ -103,9 +120,9 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             topic(input.topic()),
             PopRequest.ANY_QUEUE,
             QueueStride.ALL,
-            (int) number("max", input.max(), DEFAULT_MESSAGES, 1, MAX_MESSAGES),
+            input.checkedMax(),
             number("leaseMs", input.leaseMs(), DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
-            number("waitMs", input.waitMs(), 0, 0, MAX_WAIT_MS),
+            input.checkedWaitMs(),
             false,
             Optional.empty(),
             Objects.requireNonNullElse(input.ordered(), false),
@@ -128,7 +145,8 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
                       message.queue(),
                       message.queueOffset(),
                       answer.lease().popTimeMs(),
-                      answer.lease().generation()))
+                      answer.lease().generation(),
+                      null))
               .toList());
     }
   }
@@ -139,6 +157,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    * @param group the consumer group
    */
   @PostMapping("/ack")
+  @MergedBy(ConsumeMerges.Settle.class)
   Settled acknowledge(@PathVariable String group, @RequestBody SettleRequest input) {
     return new Settled(
         await(brokers.current().consuming().popping().ack(group, deliveries(input))));
@@ -150,6 +169,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    * @param group the consumer group
    */
   @PostMapping("/release")
+  @MergedBy(ConsumeMerges.Settle.class)
   Settled release(@PathVariable String group, @RequestBody SettleRequest input) {
     return new Settled(
         await(brokers.current().consuming().popping().leases().hold(group, deliveries(input), 0)));
@@ -186,26 +206,32 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
     }
   }
 
-  private static List<Delivery> deliveries(SettleRequest input) {
+  private List<Delivery> deliveries(SettleRequest input) {
     String topic = topic(input.topic());
+    List<DeliveryReceipt> receipts = checkedReceipts(input);
+    BrokerServices broker = brokers.current();
+    receipts.forEach(it -> BrokerResolver.requireOwn(broker, it.broker()));
+    return receipts.stream()
+        .map(it ->
+            new Delivery(
+                new QueueId(topic, it.queue()), it.offset(), it.popTimeMs(), it.generation()))
+        .toList();
+  }
+
+  static List<DeliveryReceipt> checkedReceipts(SettleRequest input) {
     List<@Nullable DeliveryReceipt> receipts = input.receipts();
     if (receipts == null || receipts.isEmpty() || receipts.size() > MAX_MESSAGES) {
       throw MessageRequestValidator.invalid("'receipts' must have 1 to " + MAX_MESSAGES + " items");
     }
-    List<Delivery> deliveries = new ArrayList<>();
+    List<DeliveryReceipt> checked = new ArrayList<>();
     for (DeliveryReceipt receipt : receipts) {
       if (receipt == null) {
         throw MessageRequestValidator.invalid("'receipts' must not contain null");
       }
       MessageRequestValidator.checkQueueAndOffset(receipt.queue(), receipt.offset());
-      deliveries.add(
-          new Delivery(
-              new QueueId(topic, receipt.queue()),
-              receipt.offset(),
-              receipt.popTimeMs(),
-              receipt.generation()));
+      checked.add(receipt);
     }
-    return deliveries;
+    return checked;
   }
 
   private static String topic(@Nullable String name) {

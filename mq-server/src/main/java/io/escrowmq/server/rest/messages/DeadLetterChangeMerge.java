@@ -3,11 +3,14 @@ package io.escrowmq.server.rest.messages;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.messages.DeadLetterChangeRequest.Position;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -22,7 +25,7 @@ final class DeadLetterChangeMerge implements MergeFunction {
   public BrokerResponse merge(ScatterGather request) {
     DeadLetterChangeRequest body = request.body(DeadLetterChangeRequest.class);
     if (body.messages() != null) {
-      throw DeadLetterListMerges.brokerNeeded(request);
+      return changeSpecified(request, body, body.messages());
     }
     String cursor = body.cursor();
     if (cursor != null) {
@@ -47,6 +50,43 @@ final class DeadLetterChangeMerge implements MergeFunction {
       parts.put(broker, body.forBroker(false, expected, own.previewCursor()));
     });
     return sendAll(request, parts);
+  }
+
+  private static BrokerResponse changeSpecified(
+      ScatterGather request, DeadLetterChangeRequest body, List<Position> positions) {
+    if (positions.isEmpty()
+        || positions.size() > DeadLetterDesk.MAX_LETTERS
+        || positions.stream().anyMatch(Objects::isNull)) {
+      return request.send(request.brokers().getFirst()); // which words the refusal
+    }
+    DeadLetterChangeRequest preview = body.forBroker(true, null, null);
+    Map<String, List<Position>> owned = new LinkedHashMap<>();
+    for (Position it : positions) {
+      String owner =
+          it.broker() != null
+              ? it.broker()
+              : request.withBody(preview.withMessages(List.of(it))).gather().onlyOwner();
+      owned
+          .computeIfAbsent(owner, _ -> new ArrayList<>())
+          .add(new Position(it.queue(), it.offset(), null));
+    }
+    Map<String, BrokerResponse> previews = new LinkedHashMap<>();
+    LinkedHashMap<String, DeadLetterChangeRequest> parts = new LinkedHashMap<>();
+    owned.forEach((broker, own) -> {
+      BrokerResponse response = request.withBody(preview.withMessages(own)).send(broker).orThrow();
+      previews.put(broker, response);
+      DeadLetterChangeResult effect = response.read(DeadLetterChangeResult.class);
+      if (effect.resentBefore() + effect.superseded() > 0) {
+        // This broker will refuse, and must do so before another broker changes anything.
+        parts.putFirst(broker, body.withMessages(own));
+      } else {
+        parts.put(broker, body.withMessages(own));
+      }
+    });
+    body.requireExpected(sum(previews).count());
+    return body.previews()
+        ? BrokerResponse.merged(sum(previews), previews.values())
+        : sendAll(request, parts);
   }
 
   private static Map<String, DeadLetterChangeRequest> continuations(

@@ -32,8 +32,12 @@ record DeadLetterChangeRequest(
     @Nullable String reason,
     @Nullable String cursor) {
 
-  /** The queue and offset of a dead letter. */
-  record Position(@Nullable Integer queue, @Nullable Long offset) {}
+  /**
+   * The position of a dead letter.
+   *
+   * @param broker as in the list of a cluster; needed only if several brokers have this position
+   */
+  record Position(@Nullable Integer queue, @Nullable Long offset, @Nullable String broker) {}
 
   /** The filter for the group's dead letters, as in the list of dead letters. */
   record Selection(
@@ -45,6 +49,11 @@ record DeadLetterChangeRequest(
 
   boolean previews() {
     return Boolean.TRUE.equals(preview);
+  }
+
+  DeadLetterChangeRequest withMessages(List<Position> positions) {
+    return new DeadLetterChangeRequest(
+        positions, all, preview, expected, again, superseded, targetTopic, reason, cursor);
   }
 
   /** Returns the part of this request for one of several brokers. */

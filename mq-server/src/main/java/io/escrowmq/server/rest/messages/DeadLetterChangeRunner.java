@@ -125,6 +125,7 @@ final class DeadLetterChangeRunner {
         throw MessageRequestValidator.invalid(
             "Each entry of 'messages' needs 'queue' and 'offset'");
       }
+      BrokerResolver.requireOwn(broker, position.broker());
       int queue = position.queue();
       long offset = position.offset();
       MessageRequestValidator.checkQueueAndOffset(queue, offset);

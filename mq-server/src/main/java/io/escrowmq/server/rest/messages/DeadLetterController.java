@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,6 +42,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/dead-letters")
 record DeadLetterController(BrokerResolver brokers, TimeSource time) {
+
+  /**
+   * Begins the cursors of a list whose first page had the key matches. Later pages skip them,
+   * whatever their limit.
+   */
+  private static final String AFTER_KEY_MATCHES = "k";
 
   /**
    * The filter for groups.
@@ -99,8 +106,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   /**
    * A page of dead letters, newest first.
    *
-   * @param total the number of the group's dead letters on this page's broker, regardless of the
-   *     filter
+   * @param total the number of the group's dead letters, regardless of the filter
    * @param scanned the number of dead letters that were scanned for this response
    * @param complete false if there may be more; continue with {@code nextCursor}
    */
@@ -187,16 +193,33 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
     BrokerServices broker = brokers.current();
     List<QueueId> queues = DeadLetterQueues.of(brokers, group);
     RemainingDeadLetters remaining = new RemainingDeadLetters(broker, queues);
+    DeadLetterKeyMatches keyMatches = keyMatches(broker.offsets(), queues, query);
+    String prefix = keyMatches.messages().isEmpty() ? "" : AFTER_KEY_MATCHES;
     NewestFirstReader.Page<DeadLetterView> page =
         queues.isEmpty()
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
-            : page(broker.offsets(), queues, query, remaining.and(query.filter()));
+            : page(broker.offsets(), queues, query, keyMatches, remaining.and(query.filter()));
     return new Letters(
         withResends(broker.operations().messageAdmin().deadLetters(), group, page.found()),
         remaining.count(),
         page.scanned(),
         page.next().isEmpty(),
-        page.next().map(BrowseCursor::text).orElse(null));
+        page.next().map(it -> prefix + it.text()).orElse(null));
+  }
+
+  private DeadLetterKeyMatches keyMatches(
+      OffsetServices offsets, List<QueueId> queues, DeadLetterQuery query) {
+    String cursor = Objects.requireNonNullElse(query.cursor(), "");
+    return queues.isEmpty() || !(cursor.isEmpty() || cursor.startsWith(AFTER_KEY_MATCHES))
+        ? new DeadLetterKeyMatches(List.of())
+        : DeadLetterKeyMatches.find(
+            offsets,
+            queues.getFirst().topic(),
+            query.search(),
+            query.timeRange(time),
+            cursor.isEmpty()
+                ? MessageRequestValidator.limit(query.limit())
+                : MessageRequestValidator.MAX_LIMIT);
   }
 
   /**
@@ -206,12 +229,12 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
       OffsetServices offsets,
       List<QueueId> queues,
       DeadLetterQuery query,
+      DeadLetterKeyMatches keyMatches,
       Predicate<Message> filter) {
     int limit = MessageRequestValidator.limit(query.limit());
-    DeadLetterKeyMatches keyMatches =
-        DeadLetterKeyMatches.find(
-            offsets, queues.getFirst().topic(), query.search(), query.timeRange(time), limit);
-    Optional<BrowseCursor> after = BrowseCursor.parse(query.cursor());
+    Optional<BrowseCursor> after =
+        Optional.ofNullable(query.cursor())
+            .flatMap(it -> BrowseCursor.parse(it.replaceFirst("^" + AFTER_KEY_MATCHES, "")));
     List<DeadLetterView> found = new ArrayList<>();
     if (after.isEmpty()) {
       keyMatches.messages().stream().filter(filter).map(DeadLetterView::of).forEach(found::add);
@@ -268,7 +291,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
    * @param group the consumer group
    */
   @GetMapping("/{group}/reasons")
-  @MergedBy(DeadLetterListMerges.Pages.class)
+  @MergedBy(DeadLetterListMerges.Reasons.class)
   Causes reasons(@PathVariable String group, DeadLetterQuery query) {
     BrokerServices broker = brokers.current();
     List<QueueId> queues = DeadLetterQueues.of(brokers, group);

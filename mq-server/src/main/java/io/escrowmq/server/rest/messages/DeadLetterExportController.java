@@ -64,7 +64,7 @@ record DeadLetterExportController(BrokerResolver brokers, TimeSource time) {
    * @param group the consumer group
    */
   @GetMapping
-  @MergedBy(DeadLetterListMerges.Pages.class)
+  @MergedBy(DeadLetterListMerges.Export.class)
   Page export(@PathVariable String group, ExportQuery query) {
     BrokerServices broker = brokers.current();
     List<QueueId> queues = DeadLetterQueues.of(brokers, group);

@@ -1,17 +1,26 @@
 package io.escrowmq.server.rest.messages;
 
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
+import io.escrowmq.server.rest.ClusterCursor;
+import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.SortedPageMerge;
+import io.escrowmq.server.rest.messages.DeadLetterController.Cause;
+import io.escrowmq.server.rest.messages.DeadLetterController.Causes;
 import io.escrowmq.server.rest.messages.DeadLetterController.GroupLetters;
 import io.escrowmq.server.rest.messages.DeadLetterController.GroupList;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
+import tools.jackson.databind.JsonNode;
 
 /** Combines the brokers' lists of dead letters. */
 final class DeadLetterListMerges {
@@ -21,14 +30,6 @@ final class DeadLetterListMerges {
   /** Whether the broker does not know the group, which may read only from other brokers. */
   static boolean lacksGroup(BrokerResponse response) {
     return !response.ok() && response.text("code").equals("GROUP_NOT_FOUND");
-  }
-
-  static ApiException brokerNeeded(ScatterGather request) {
-    return new ApiException(
-        HttpStatus.BAD_REQUEST,
-        "BROKER_NEEDED",
-        "A queue and an offset identify a dead letter only on one broker",
-        "Name one with ?broker= (command line: --broker): " + request.brokers() + ".");
   }
 
   /** Adds up each group's dead letters. */
@@ -56,20 +57,75 @@ final class DeadLetterListMerges {
     }
   }
 
-  /** Concatenates the pages of the brokers that know the group. */
-  static final class Pages implements MergeFunction {
+  static final class Pages extends SortedPageMerge {
+    Pages() {
+      super(
+          "deadLetters",
+          MessageRequestValidator.limit(null),
+          JsonFigures.byTime("diedAt").reversed());
+    }
+
+    @Override
+    protected boolean isExactMatch(ScatterGather request, JsonNode entry) {
+      return request
+          .parameter("search")
+          .map(String::strip)
+          .filter(text ->
+              Stream.concat(Stream.of(entry.path("uniqueId")), entry.path("keys").valueStream())
+                  .anyMatch(it -> it.asString().equals(text)))
+          .isPresent();
+    }
+  }
+
+  /** Adds up the dead letters of each topic and reason. */
+  static final class Reasons implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      BrokerResponses pages = ClusterCursor.of(request).gather(request);
+      Collection<Causes> parts = pages.bodies(Causes.class).values();
+      Map<String, Cause> causes = new TreeMap<>();
+      parts.stream()
+          .flatMap(it -> it.reasons().stream())
+          .forEach(it -> causes.merge(it.topic() + " " + it.reason(), it, Reasons::sum));
+      String next = ClusterCursor.after(pages);
+      return pages.merged(
+          new Causes(
+              causes.values().stream()
+                  .sorted(Comparator.comparingLong(Cause::messages).reversed())
+                  .toList(),
+              parts.stream().mapToLong(Causes::scanned).sum(),
+              next == null,
+              next));
+    }
+
+    private static Cause sum(Cause a, Cause b) {
+      return new Cause(
+          a.topic(),
+          a.reason(),
+          a.messages() + b.messages(),
+          Collections.min(List.of(a.oldestAt(), b.oldestAt())),
+          Collections.max(List.of(a.newestAt(), b.newestAt())));
+    }
+  }
+
+  /**
+   * Joins the next page of every broker, oldest first. No page is read twice, because each read is
+   * audited as an export.
+   */
+  static final class Export implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
       if (request.parameters().apply("letter") != null) {
-        throw brokerNeeded(request);
+        return new OnlyMatch().merge(request);
       }
-      // A broker looks up the group before it rejects a cursor, so these requests read no message.
-      Map<String, BrokerResponse> probes = request.sendToAll(Map.of("cursor", "probe"));
-      probes.values().removeIf(DeadLetterListMerges::lacksGroup);
-      return ConcatenatedPages.page(
-          probes.isEmpty() ? request.brokers() : List.copyOf(probes.keySet()),
-          request.parameters().apply("cursor"),
-          (broker, cursor) -> request.send(broker, Map.of("cursor", cursor)));
+      BrokerResponses pages = ClusterCursor.of(request).gather(request).requireAll();
+      List<MessageView> messages = new ArrayList<>();
+      pages
+          .bodies(DeadLetterExportController.Page.class)
+          .forEach((broker, page) -> page.messages().forEach(it -> messages.add(it.on(broker))));
+      messages.sort(Comparator.comparing(MessageView::storedAt));
+      String next = ClusterCursor.after(pages);
+      return pages.merged(new DeadLetterExportController.Page(messages, next == null, next));
     }
   }
 }

@@ -3,9 +3,11 @@ package io.escrowmq.server.rest.messages;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.server.rest.bodies.BodyPreview;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.security.Role;
@@ -73,7 +75,7 @@ record DelayedController(BrokerResolver brokers) {
   /**
    * A page of delayed messages, soonest first.
    *
-   * @param total the total number of delayed messages on this page's broker
+   * @param total the total number of delayed messages
    * @param scanned the number of messages that were scanned for this response
    * @param complete false if there are more; continue with {@code nextCursor}
    */
@@ -87,7 +89,7 @@ record DelayedController(BrokerResolver brokers) {
 
   /** Lists the messages that wait for their delivery time, soonest first. */
   @GetMapping
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(SoonestFirst.class)
   Delayed list(DelayedQuery query) {
     int limit = MessageRequestValidator.limit(query.limit());
     MessageDesk.DelayedPage page =
@@ -170,5 +172,11 @@ record DelayedController(BrokerResolver brokers) {
     return new Cancellation(
         !preview,
         DelayedView.of(brokers.current().operations().messageAdmin().cancelDelayed(id, preview)));
+  }
+
+  static final class SoonestFirst extends SortedPageMerge {
+    SoonestFirst() {
+      super("messages", MessageRequestValidator.limit(null), JsonFigures.byTime("dueAt"));
+    }
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
@@ -39,6 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 record MessageController(BrokerResolver brokers, TimeSource time) {
 
   private static final int MAX_LIMIT = 500;
+  static final int DEFAULT_KEY_LIMIT = 32;
 
   /** Address (4 or 16 bytes), port (4 bytes) and position (8 bytes) in hexadecimal digits. */
   private static final Pattern OFFSET_MESSAGE_ID =
@@ -138,6 +140,7 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
    * @param offset the message's offset in the queue
    */
   @GetMapping("/{topic}/{queue}/{offset}")
+  @MergedBy(MergeFunction.OnlyMatch.class)
   MessageView show(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
     Message found = TopicBrowser.existing(brokers.current().offsets(), topic, queue, offset);
     return MessageView.detailed(found);
@@ -232,7 +235,7 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
   }
 
   private MessageIndex.Query query(String topic, MessageQuery request) {
-    int limit = request.limit() == null ? 32 : request.limit();
+    int limit = request.limit() == null ? DEFAULT_KEY_LIMIT : request.limit();
     if (limit < 1 || limit > MAX_LIMIT) {
       throw invalid("'limit' must be from 1 to " + MAX_LIMIT + ", not " + limit);
     }

@@ -2,6 +2,8 @@ package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
@@ -84,6 +86,7 @@ record MessageHistoryController(BrokerResolver brokers) {
    * @param offset the message's offset in the queue
    */
   @GetMapping
+  @MergedBy(MergeFunction.OnlyMatch.class)
   MessageHistory history(
       @PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
     BrokerServices broker = brokers.current();

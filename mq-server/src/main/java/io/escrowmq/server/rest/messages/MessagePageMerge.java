@@ -2,8 +2,13 @@ package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
+import io.escrowmq.server.rest.ClusterCursor;
+import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.server.rest.messages.MessageController.Messages;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,12 +19,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
-import org.springframework.util.NumberUtils;
+import tools.jackson.databind.JsonNode;
 
 /**
- * Searches all brokers, and merges their messages, newest first. The cursor has an entry {@code
- * broker~cursor} for each unfinished broker.
+ * Searches all brokers, and merges their messages, newest first. A scan's cursor has a time, so a
+ * page need not wait for a match on every broker.
  */
 final class MessagePageMerge implements MergeFunction {
   private static final Comparator<MessageView> NEWEST_FIRST =
@@ -27,70 +31,49 @@ final class MessagePageMerge implements MergeFunction {
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
-    if (request.parameters().apply("offset") != null) {
-      throw new ApiException(
-          HttpStatus.BAD_REQUEST,
-          "BROKER_NEEDED",
-          "Each broker has its own offsets",
-          "Name one with ?broker= (command line: --broker): " + request.brokers() + ".");
+    if (request.parameter("id").isPresent()) {
+      return byId(request.gather(), request.parameter("id").orElseThrow());
     }
-    Map<String, BrokerResponse> responses = new TreeMap<>();
-    cursors(request)
-        .forEach((broker, cursor) ->
-            responses.put(broker, request.send(broker, Map.of("cursor", cursor))));
-    Map<String, Messages> pages = new TreeMap<>();
-    for (Map.Entry<String, BrokerResponse> entry : responses.entrySet()) {
-      BrokerResponse response = entry.getValue();
-      if (response.ok()) {
-        pages.put(entry.getKey(), response.read(Messages.class));
-      } else if (response.status() != HttpStatus.NOT_FOUND.value()) {
-        return response;
-      }
+    Comparator<JsonNode> oldestFirst = JsonFigures.byTime("storedAt");
+    if (request.parameters().apply("key") != null) {
+      return new SortedPageMerge(
+              "messages", MessageController.DEFAULT_KEY_LIMIT, oldestFirst.reversed())
+          .merge(request);
     }
-    if (pages.isEmpty()) {
-      return responses.values().iterator().next();
+    int defaultLimit = MessageRequestValidator.limit(null);
+    if (request.parameter("offset").isPresent()) {
+      return new SortedPageMerge("messages", defaultLimit, oldestFirst).merge(request);
     }
-    return BrokerResponse.merged(combine(request, pages), responses.values());
-  }
-
-  private static Messages combine(ScatterGather request, Map<String, Messages> pages) {
-    Function<String, Optional<String>> parameter =
-        name -> Optional.ofNullable(request.parameters().apply(name)).filter(it -> !it.isBlank());
-    if (parameter.apply("where").isPresent()
+    BrokerResponses responses =
+        ClusterCursor.of(request).gather(request).havingQueue(request.parameters().apply("queue"));
+    Map<String, Messages> pages = responses.bodies(Messages.class);
+    if (request.parameter("where").isPresent()
         && pages.values().stream().anyMatch(it -> it.remaining() == null)) {
       throw ApiException.invalid("A broker does not support 'where'", "Upgrade all servers.");
     }
-    if (parameter.apply("key").or(() -> parameter.apply("id")).isPresent()) {
-      return page(pages, all(pages).toList());
-    }
-    return newest(
-        pages,
-        MessageRequestValidator.limit(
-            parameter
-                .apply("limit")
-                .map(it -> NumberUtils.parseNumber(it, Integer.class))
-                .orElse(null)));
+    return responses.merged(newest(pages, request.limit(defaultLimit), responses.missing()));
   }
 
-  private static Map<String, String> cursors(ScatterGather request) {
-    String text = request.parameters().apply("cursor");
-    Map<String, String> cursors = new TreeMap<>();
-    if (text == null || text.isEmpty()) {
-      request.brokers().forEach(broker -> cursors.put(broker, ""));
-      return cursors;
+  /** Brokers look up only the position of an offset message id, which several of them have. */
+  private static BrokerResponse byId(BrokerResponses responses, String id) {
+    List<MessageView> candidates = all(responses.bodies(Messages.class)).toList();
+    List<MessageView> found =
+        candidates.stream()
+            .filter(it -> id.equals(it.uniqueId()) || id.equalsIgnoreCase(it.offsetMessageId()))
+            .findFirst()
+            .map(List::of)
+            // A server of an earlier release does not report the id.
+            .orElseGet(
+                () -> candidates.stream().filter(it -> it.offsetMessageId() == null).toList());
+    if (found.isEmpty()) {
+      BrokerResponses _ = responses.requireAll();
+      throw NotFoundErrors.message("the id " + id);
     }
-    for (String entry : text.split(",", -1)) {
-      String[] parts = entry.split("~", -1);
-      if (parts.length != 2 || !request.brokers().contains(parts[0])) {
-        throw MessageRequestValidator.invalid("'cursor' was not issued by this API");
-      }
-      cursors.put(parts[0], parts[1]);
-    }
-    return cursors;
+    return responses.merged(new Messages(found, null));
   }
 
   /** Returns the messages down to the time that every unfinished broker has reached. */
-  static Messages newest(Map<String, Messages> pages, int limit) {
+  static Messages newest(Map<String, Messages> pages, int limit, List<String> missing) {
     long reachedMs =
         pages.values().stream()
             .flatMap(it -> BrowseCursor.parse(it.nextCursor()).stream())
@@ -99,7 +82,8 @@ final class MessagePageMerge implements MergeFunction {
             .orElse(0);
     return page(
         pages,
-        all(pages).filter(it -> it.storedAt().toEpochMilli() >= reachedMs).limit(limit).toList());
+        all(pages).filter(it -> it.storedAt().toEpochMilli() >= reachedMs).limit(limit).toList(),
+        missing);
   }
 
   private static Stream<MessageView> all(Map<String, Messages> pages) {
@@ -109,7 +93,8 @@ final class MessagePageMerge implements MergeFunction {
   }
 
   /** A broker whose messages are not all listed continues at its first omitted message. */
-  private static Messages page(Map<String, Messages> pages, List<MessageView> listed) {
+  private static Messages page(
+      Map<String, Messages> pages, List<MessageView> listed, List<String> missing) {
     Map<String, String> next = new TreeMap<>();
     pages.forEach((broker, page) ->
         page.messages().stream()
@@ -123,10 +108,7 @@ final class MessagePageMerge implements MergeFunction {
     return new Messages(
         listed,
         next.isEmpty() && pages.values().stream().allMatch(Messages::complete),
-        next.entrySet().stream()
-            .map(it -> it.getKey() + "~" + it.getValue())
-            .reduce((first, second) -> first + "," + second)
-            .orElse(null),
+        new ClusterCursor(0, next).text(missing),
         scanned,
         sum(pages, Messages::remaining),
         scanned == null

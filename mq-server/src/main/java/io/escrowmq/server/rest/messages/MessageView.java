@@ -6,11 +6,13 @@ import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param bodyEncoding {@code utf-8} or {@code base64}; absent without {@code body}
  * @param body the whole body as text, or in Base64 if it is compressed or not UTF-8; only for a
  *     message that was found by key or id
+ * @param offsetMessageId the id that the broker assigned: its address and the position
  * @param broker only in a list that combines several brokers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -47,6 +50,7 @@ record MessageView(
     @Nullable String bodyEncoding,
     @Nullable String body,
     BodyPreview preview,
+    @Nullable String offsetMessageId,
     @Nullable String broker) {
 
   /** Returns the short form for lists, with enough of the body to tell messages apart. */
@@ -90,6 +94,7 @@ record MessageView(
         bodyEncoding,
         body,
         preview,
+        offsetMessageId,
         brokerName);
   }
 
@@ -121,7 +126,16 @@ record MessageView(
         bodyEncoding,
         body,
         BodyPreview.of(message, previewBytes),
+        offsetMessageId(message),
         null);
+  }
+
+  private static String offsetMessageId(Message message) {
+    HexFormat hex = HexFormat.of().withUpperCase();
+    InetSocketAddress host = message.storeHost();
+    return hex.formatHex(host.getAddress().getAddress())
+        + hex.toHexDigits(host.getPort())
+        + hex.toHexDigits(message.position());
   }
 
   private static @Nullable String utf8(ByteBuffer body) {

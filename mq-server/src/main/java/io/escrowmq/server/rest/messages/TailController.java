@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -54,7 +55,8 @@ record TailController(BrokerResolver brokers, TimeSource time) {
    *
    * @param messages in offset order within each queue, and in the order of storing between the
    *     queues
-   * @param offsets the offsets for the next request
+   * @param offsets the offsets for the next request. With several brokers, each key is {@code
+   *     broker/queue}
    * @param atEnd whether no further message is stored at the moment
    * @param jumps the queues in which a requested offset does not exist
    * @param approximateOrder whether the order is unknown between some messages of different queues
@@ -84,6 +86,7 @@ record TailController(BrokerResolver brokers, TimeSource time) {
    * @param name the topic's name
    */
   @PostMapping("/api/v1/topics/{name}/tail")
+  @MergedBy(TailMerge.class)
   TailPage tail(@PathVariable String name, @RequestBody TailRequest input) {
     BrokerServices broker = brokers.current();
     TopicConfig topic = brokers.topic(name);
@@ -126,10 +129,7 @@ record TailController(BrokerResolver brokers, TimeSource time) {
    * messages instead of subtracting offsets, because offsets may have gaps.
    */
   private Map<Integer, Long> beforeNewest(OffsetServices offsets, List<QueueId> queues, int count) {
-    if (count < 0 || count > MessageRequestValidator.MAX_LIMIT) {
-      throw MessageRequestValidator.invalid(
-          "'last' must be from 0 to " + MessageRequestValidator.MAX_LIMIT + ", not " + count);
-    }
+    checkLast(count);
     Map<Integer, Long> start = new TreeMap<>();
     queues.forEach(queue -> start.put(queue.queue(), offsets.bounds(queue).max()));
     Optional<BrowseCursor> cursor = Optional.empty();
@@ -142,5 +142,12 @@ record TailController(BrokerResolver brokers, TimeSource time) {
       missing = cursor.isEmpty() ? 0 : missing - page.found().size();
     }
     return start;
+  }
+
+  static void checkLast(int count) {
+    if (count < 0 || count > MessageRequestValidator.MAX_LIMIT) {
+      throw MessageRequestValidator.invalid(
+          "'last' must be from 0 to " + MessageRequestValidator.MAX_LIMIT + ", not " + count);
+    }
   }
 }

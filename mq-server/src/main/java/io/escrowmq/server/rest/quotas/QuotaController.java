@@ -4,11 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
@@ -136,7 +137,7 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
   /** Lists the limits of the recently active users and topics, with their use. */
   @GetMapping("/usage")
   @AnsweredBy(AnsweredBy.RouteTarget.ONE_BROKER)
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(UsagePages.class)
   QuotaUsageList usage(
       @RequestParam(defaultValue = "100") int limit,
       @RequestParam(required = false) @Nullable String cursor,
@@ -233,5 +234,16 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
               "Quotas apply to 'users' or 'topics', not to '" + type + "'",
               "For example PUT /api/v1/quotas/users/ann {\"messagesIn\":1000}.");
     };
+  }
+
+  static final class UsagePages extends SortedPageMerge {
+    UsagePages() {
+      super(
+          "usage",
+          100,
+          JsonFigures.byText("type")
+              .thenComparing(JsonFigures.byText("name"))
+              .thenComparing(JsonFigures.byText("quota")));
+    }
   }
 }

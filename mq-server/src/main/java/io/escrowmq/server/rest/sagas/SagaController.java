@@ -3,15 +3,18 @@ package io.escrowmq.server.rest.sagas;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.server.rest.transactions.ManualDecision;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import io.escrowmq.spi.protocol.security.Role;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -27,6 +30,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.JsonNode;
 
 /** Shows sagas and applies operators' actions to them. */
 @RestController
@@ -94,7 +98,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    * newest first.
    */
   @GetMapping
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(SagaPages.class)
   SagaPage list(SagaQuery query) {
     String key = Objects.requireNonNullElse(query.key(), "");
     SagaDesk.Page page =
@@ -215,5 +219,16 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
 
   private SagaDesk desk() {
     return brokers.current().operations().sagaAdmin();
+  }
+
+  static final class SagaPages extends SortedPageMerge {
+    SagaPages() {
+      super(
+          "sagas",
+          DEFAULT_LIMIT,
+          Comparator.comparing((JsonNode it) -> SagaStatus.valueOf(it.path("status").asString()))
+              .thenComparing(JsonFigures.byTime("endedAt").reversed())
+              .thenComparing(JsonFigures.byTime("startedAt")));
+    }
   }
 }

@@ -10,7 +10,6 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
@@ -65,7 +64,7 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
 
   /** Lists the address and the problems of each broker's archive. */
   @GetMapping
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(ArchiveMerges.ArchivePages.class)
   ArchiveList list(
       @RequestParam(defaultValue = "100") int limit,
       @RequestParam(required = false) @Nullable String cursor) {
@@ -90,7 +89,7 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
    *     store has no record
    */
   @GetMapping("/topics")
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(ArchiveMerges.TopicPages.class)
   ArchivedTopicList topics(
       @RequestParam(defaultValue = "100") int limit,
       @RequestParam(required = false) @Nullable String cursor,
@@ -112,6 +111,7 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
    * @param from the member {@code next} of the previous response
    */
   @PostMapping("/topics/{topic}/verify")
+  @MergedBy(ArchiveMerges.Verification.class)
   @RequiresRole(Role.OPERATE)
   VerificationPage verify(@PathVariable String topic, @RequestParam(defaultValue = "0") long from) {
     if (from <= 0) {
@@ -122,6 +122,7 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
 
   /** Deletes the objects that failed uploads of this store have left in a topic's folder. */
   @DeleteMapping("/topics/{topic}/unknown-objects")
+  @MergedBy(ArchiveMerges.UnknownDeletion.class)
   @RequiresRole(Role.ADMIN)
   VerificationPage deleteUnknown(@PathVariable String topic) {
     requireToDelete(topic);

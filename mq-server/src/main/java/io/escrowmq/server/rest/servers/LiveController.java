@@ -6,6 +6,7 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResponseHeaders;
+import io.escrowmq.server.rest.StreamMergedBy;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import jakarta.servlet.http.HttpServletResponse;
@@ -53,6 +54,7 @@ final class LiveController {
    * point} every two seconds.
    */
   @GetMapping
+  @StreamMergedBy(LiveStreamMerge.class)
   void live(HttpServletResponse response) throws IOException {
     if (!permits.tryAcquire()) {
       throw new ApiException(

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.streams;
 
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.streams.StreamController.Applications;
@@ -85,7 +86,7 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
 
   /** Returns the failure if there is one, otherwise a response with the given merged body. */
   private BrokerResponse merged(Supplier<Record> sum) {
-    return failure().orElseGet(() -> BrokerResponse.merged(sum.get(), responses.values()));
+    return failure().orElseGet(() -> new BrokerResponses(responses).merged(sum.get()));
   }
 
   private Applications applications() {

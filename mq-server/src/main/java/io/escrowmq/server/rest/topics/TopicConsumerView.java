@@ -32,7 +32,7 @@ record TopicConsumerView(
     @Nullable Double outPerSecond) {
 
   /** The maximum number of groups in a response. Groups with the largest lag come first. */
-  private static final int MAX_GROUPS = 100;
+  static final int MAX_GROUPS = 100;
 
   /** Returns the groups that subscribe to the topic or have offsets in it. Blocks. */
   static List<TopicConsumerView> of(BrokerServices broker, String topic, long nowMs) {

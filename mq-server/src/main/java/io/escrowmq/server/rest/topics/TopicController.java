@@ -2,15 +2,13 @@ package io.escrowmq.server.rest.topics;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.server.overview.TopicConsumerGroups;
 import io.escrowmq.server.overview.TopicUsage;
-import io.escrowmq.server.overview.TopicUsageMeter;
 import io.escrowmq.server.rest.AnsweredBy;
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.server.rest.topics.TopicFigureReader.TopicFigures;
 import io.escrowmq.server.retention.RetentionLoss;
 import io.escrowmq.server.retention.RetentionView;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
@@ -35,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -63,14 +60,14 @@ final class TopicController {
   private final int defaultQueues;
   private final RetentionPolicy storeRetention;
   private final TimeSource time;
-  private final TopicUsageMeter usageMeter;
+  private final TopicFigureReader figureReader;
 
   TopicController(
       BrokerResolver brokers,
       EscrowSettings settings,
       TimeSource time,
-      TopicUsageMeter usageMeter) {
-    this.usageMeter = usageMeter;
+      TopicFigureReader figureReader) {
+    this.figureReader = figureReader;
     this.time = time;
     this.brokers = brokers;
     this.systemTopics =
@@ -170,8 +167,7 @@ final class TopicController {
    * @param search a case-insensitive substring of the topic's name
    * @param system whether to include system topics and the topics of groups; if absent, they are
    *     included only without {@code limit}
-   * @param sort {@code name} (default), {@code messages}, {@code size}, {@code in} or {@code out}.
-   *     In a cluster, all but the first need {@code broker}
+   * @param sort {@code name} (default), {@code messages}, {@code size}, {@code in} or {@code out}
    * @param order {@code asc} or {@code desc}; by default, names ascend and figures descend
    */
   record TopicQuery(
@@ -187,9 +183,14 @@ final class TopicController {
    *
    * @param total the number of topics that match the search
    * @param nextCursor the cursor of the next page; absent on the last page
+   * @param missingBrokers the brokers whose figures are not included, because they did not respond
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Topics(List<TopicView> topics, @Nullable Integer total, @Nullable String nextCursor) {}
+  record Topics(
+      List<TopicView> topics,
+      @Nullable Integer total,
+      @Nullable String nextCursor,
+      @Nullable List<String> missingBrokers) {}
 
   /** Lists all topics, or one page of them. */
   @GetMapping
@@ -202,17 +203,16 @@ final class TopicController {
             .filter(topic -> ResultPage.matches(topic.name(), query.search()))
             .toList();
     TopicOrder order = TopicOrder.parse(query.sort(), query.order());
-    if (order.needsUsage() && !brokers.targetsOneBroker()) {
-      throw ApiException.invalid(
-          "Sorting by " + order.column() + " needs a broker",
-          "Name one with ?broker=, or get the sums of all brokers from /api/v1/topic-usage.");
-    }
-    Map<String, TopicUsage> usage =
-        order.needsUsage() ? usageMeter.measure(brokers.unchecked(), all) : Map.of();
-    Function<TopicConfig, String> key = topic -> order.key(topic.name(), usage.get(topic.name()));
+    TopicFigures sortedBy =
+        order.needsUsage() ? figureReader.read(all, query, false) : TopicFigures.NONE;
+    Function<TopicConfig, String> key =
+        topic -> order.key(topic.name(), sortedBy.usage().get(topic.name()));
     if (query.limit() == null) {
       return new Topics(
-          all.stream().sorted(Comparator.comparing(key)).map(this::view).toList(), null, null);
+          all.stream().sorted(Comparator.comparing(key)).map(this::view).toList(),
+          null,
+          null,
+          sortedBy.missingBrokers());
     }
     ResultPage<TopicConfig> page =
         ResultPage.of(
@@ -220,7 +220,20 @@ final class TopicController {
             ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search()),
             TopicConfig::name,
             key);
-    return new Topics(views(page.entries()), page.total(), page.nextCursor());
+    TopicFigures figures =
+        order.needsUsage() ? sortedBy : figureReader.read(page.entries(), query, true);
+    return new Topics(
+        page.entries().stream()
+            .map(it ->
+                view(
+                    it,
+                    null,
+                    figures.usage().get(it.name()),
+                    figures.groups().getOrDefault(it.name(), List.of())))
+            .toList(),
+        page.total(),
+        page.nextCursor(),
+        figures.missingBrokers());
   }
 
   /** Whether the topic is internal, and was not created for an application's messages. */
@@ -231,35 +244,13 @@ final class TopicController {
         || TopicNames.isDeadLetter(topic);
   }
 
-  /**
-   * Returns the views of the topics. They include message counts and consumer groups only if the
-   * request is about one broker, because this server cannot count for the others.
-   */
-  private List<TopicView> views(List<TopicConfig> topics) {
-    if (!brokers.targetsOneBroker()) {
-      return topics.stream().map(this::view).toList();
-    }
-    Map<String, TopicUsage> usage = usageMeter.measure(brokers.unchecked(), topics);
-    Map<String, List<String>> readers =
-        TopicConsumerGroups.of(
-            brokers.current().operations().groups(),
-            topics.stream().map(TopicConfig::name).collect(Collectors.toSet()));
-    return topics.stream()
-        .map(topic ->
-            view(
-                topic,
-                null,
-                usage.get(topic.name()),
-                readers.getOrDefault(topic.name(), List.of())))
-        .toList();
-  }
-
   private static int queues(TopicConfig topic) {
     return Math.max(topic.readQueues(), topic.writeQueues());
   }
 
   /** Describes a topic, its queues and their offsets. */
   @GetMapping("/{name}")
+  @MergedBy(TopicDetailsMerge.class)
   TopicDetails describe(@PathVariable String name) {
     TopicConfig topic = brokers.topic(name);
     List<QueueView> queues = new ArrayList<>();

@@ -6,6 +6,8 @@ import io.escrowmq.http.api.TransactionPage;
 import io.escrowmq.server.rest.ApiExceptionHandler;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.MergedBy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -30,6 +32,7 @@ record CheckBackController(BrokerResolver brokers) {
 
   /** Lists the open transactions of a producer group that the caller may decide. */
   @GetMapping
+  @MergedBy(TransactionMerges.TransactionPages.class)
   TransactionPage open(
       @PathVariable String group,
       @RequestParam(required = false) @Nullable Integer limit,
@@ -39,6 +42,7 @@ record CheckBackController(BrokerResolver brokers) {
 
   /** Decides a transaction as a producer of the group. */
   @PostMapping("/{handle}")
+  @MergedBy(MergeFunction.FirstMatch.class)
   TransactionOutcome decide(
       @PathVariable String group,
       @PathVariable String handle,

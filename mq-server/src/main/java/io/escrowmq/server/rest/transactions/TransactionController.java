@@ -197,7 +197,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
    * page, the oldest undecided transaction is first.
    */
   @GetMapping
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(TransactionMerges.TransactionPages.class)
   TransactionPage list(TransactionQuery query) {
     TransactionFilter filter = query.filter();
     int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
@@ -256,7 +256,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
    * to 100 for each broker, longest wait first.
    */
   @GetMapping("/blockers")
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(TransactionMerges.BlockerList.class)
   Blockers blockers() {
     return new Blockers(
         desk().orderingWaits().blockers().stream().flatMap(it -> view(it).stream()).toList());
@@ -295,7 +295,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
    * rollback, newest first.
    */
   @GetMapping("/conflicts")
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(TransactionMerges.ConflictPages.class)
   Events conflicts(TrailRange range) {
     TransactionDesk.Trail trail =
         desk()
@@ -316,7 +316,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
 
   /** Lists the manual decisions that wait for a second operator. */
   @GetMapping("/proposals")
-  @MergedBy(MergeFunction.ConcatenatedPages.class)
+  @MergedBy(TransactionMerges.ProposalList.class)
   Proposals proposals() {
     return new Proposals(desk().proposals().stream().map(ProposalView::of).toList());
   }

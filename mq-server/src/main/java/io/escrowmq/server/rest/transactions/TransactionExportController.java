@@ -6,6 +6,8 @@ import io.escrowmq.server.rest.CsvFormat;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResponseHeaders;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.SortedExportMerge;
+import io.escrowmq.server.rest.StreamMergedBy;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
@@ -95,6 +97,7 @@ record TransactionExportController(BrokerResolver brokers, RestCaller caller, Ti
 
   /** Exports all decisions of a day or a time range. */
   @GetMapping
+  @StreamMergedBy(SortedExportMerge.OldestFirst.class)
   void export(ExportQuery query, HttpServletResponse response) throws IOException {
     Span span = span(query);
     String format = query.format() == null ? "csv" : query.format();

@@ -114,8 +114,9 @@ final class MessageSearchTest {
                 new Messages(List.of(), "5-1-7"),
                 "c",
                 new Messages(List.of(), null)),
-            10);
+            10,
+            List.of());
     assertThat(merged.messages()).containsExactly(ofA.getFirst().on("a"));
-    assertThat(merged.nextCursor()).isEqualTo("a~3-0-4,b~5-1-7");
+    assertThat(merged.nextCursor()).isEqualTo("0:a~3-0-4,b~5-1-7");
   }
 }

@@ -133,7 +133,7 @@ final class StreamsEverywhereTest {
     assertThat(post("resume", "{\"task\":\"in@0\"}", brokers))
         .isEqualTo(
             ok(
-                "{'applied':true,'tasks':[{'name':'in@0','broker':'a'}],'silent':[{'broker':'b','detail':'nobody serves it'}]}"));
+                "{'applied':true,'tasks':[{'name':'in@0','broker':'a'}],'silent':[{'broker':'b','detail':'nobody serves it'}],'missingBrokers':['b']}"));
   }
 
   @Test

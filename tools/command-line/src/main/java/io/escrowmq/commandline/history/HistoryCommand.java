@@ -98,7 +98,7 @@ public final class HistoryCommand extends ParentCommand {
         api.get(
             PATH + "/findings",
             RestFields.of("from", range.from, "to", range.to, "subject", subject));
-    warnOfMissingBrokers(api, answer);
+    api.missingBrokers.tolerate();
     return api.print(
         answer,
         new ConsoleTable("FIRST SEEN", "LAST SEEN", "BROKER", "FINDING", "PEAK COUNT", "SUBJECT")
@@ -118,7 +118,7 @@ public final class HistoryCommand extends ParentCommand {
     JsonNode answer =
         api.get(
             path, RestFields.of("from", range.from, "to", range.to, "stepMinutes", step.minutes()));
-    warnOfMissingBrokers(api, answer);
+    api.missingBrokers.tolerate();
     long minutes = answer.path("stepMinutes").asLong();
     if (minutes != step.minutes()) {
       api.err().println("The step is " + minutes + "m, the finest that is stored for this range.");
@@ -161,15 +161,5 @@ public final class HistoryCommand extends ParentCommand {
 
   private static Instant time(JsonNode text) {
     return Instant.parse(text.asString()).truncatedTo(ChronoUnit.SECONDS);
-  }
-
-  private static void warnOfMissingBrokers(AdminApiClient api, JsonNode answer) {
-    if (!answer.path("missingBrokers").isEmpty()) {
-      api.err()
-          .println(
-              "Incomplete: no history from "
-                  + JsonText.joined(answer.path("missingBrokers"))
-                  + ".");
-    }
   }
 }

@@ -48,7 +48,7 @@ final class BrokerPageMerger {
         .forEach(it ->
             messages.add(
                 new BrokerMessage(
-                    broker,
+                    it.path("broker").asString(broker),
                     it,
                     Instant.parse(it.path("storedAt").asString()),
                     page.path("approximateOrder").asBoolean())));

@@ -75,7 +75,7 @@ final class MessageOutput implements Closeable {
   void write(Iterable<JsonNode> messages, String broker) throws IOException {
     OutputStream buffered = new BufferedOutputStream(out, 1 << 16);
     for (JsonNode message : messages) {
-      buffered.write(formatter.format(message, broker));
+      buffered.write(formatter.format(message, message.path("broker").asString(broker)));
     }
     buffered.flush();
   }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads from every broker in turn until {@code --limit}, {@code --exit-at-end}, {@code
- * --idle-timeout} or Ctrl-C stops the command. Ctrl-C lets the current batch finish, so that no
- * written message stays unacknowledged.
+ * Reads until {@code --limit}, {@code --exit-at-end}, {@code --idle-timeout} or Ctrl-C stops the
+ * command. Ctrl-C lets the current batch finish, so that no written message stays unacknowledged.
+ * If a server of an earlier release demands a broker, reads from every broker in turn.
  */
 final class ReadLoop {
 

@@ -51,7 +51,7 @@ public final class TailCommand implements Callable<Integer> {
     @Option(
         names = {"-n", "--last"},
         paramLabel = "N",
-        description = "Start with the newest N messages of each broker, up to 500")
+        description = "Start with the newest N messages, up to 500")
     @Nullable Integer last;
 
     @Option(names = "--queue", paramLabel = "N", description = "Only this queue")
@@ -180,7 +180,7 @@ public final class TailCommand implements Callable<Integer> {
       api.err().println("following " + topic + "; Ctrl-C stops");
     }
     offsets.put(broker, page.path("offsets"));
-    page.path("jumps").forEach(jump -> warn(jump, broker));
+    page.path("jumps").forEach(jump -> warn(jump, jump.path("broker").asString(broker)));
     incomplete |= page.has("leftOut");
     JsonText.list(page.path("notes")).stream()
         .filter(shownNotes::add)

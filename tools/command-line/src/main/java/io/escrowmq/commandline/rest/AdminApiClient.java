@@ -96,6 +96,9 @@ public final class AdminApiClient {
    */
   private @Nullable String authorization;
 
+  /** The brokers that were missing from the responses so far. */
+  public final MissingBrokerNotice missingBrokers = new MissingBrokerNotice();
+
   private @Nullable HttpClient kept;
   private boolean responsesTimeOut = true;
 
@@ -243,6 +246,7 @@ public final class AdminApiClient {
       HttpResponse<String> response = exchange(request.build());
       JsonNode answer = AdminApiResponse.parseBody(response.statusCode(), response.body());
       answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
+      missingBrokers.note(answer, this::warnOmitted);
       return new AdminApiResponse(answer, response.headers());
     } catch (IOException e) {
       throw connectionFailure(e);
@@ -416,7 +420,7 @@ public final class AdminApiClient {
     } else {
       text.accept(out());
     }
-    return ExitCode.OK;
+    return missingBrokers.exitCode();
   }
 
   public int print(Object answer, ConsoleTable table) {

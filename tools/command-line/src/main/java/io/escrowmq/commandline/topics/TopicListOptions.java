@@ -65,6 +65,9 @@ public final class TopicListOptions {
   }
 
   private void addUsage(AdminApiClient api, ArrayNode topics) {
+    if (sort == SortColumn.NAME) {
+      api.missingBrokers.tolerate();
+    }
     try {
       JsonNode usage = api.get("/api/v1/topic-usage").path("topics");
       topics.forEach(

@@ -1,0 +1,43 @@
+package io.escrowmq.server.overview;
+
+import static io.escrowmq.server.overview.BrokerInspection.countOf;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The texts of the findings whose counts add up over the brokers of a cluster. */
+public final class CountedFindingTexts {
+  private CountedFindingTexts() {}
+
+  /** Returns empty for a finding of another kind. */
+  public static Optional<String> of(Finding.Code code, @Nullable String subject, long count) {
+    String messages = countOf(count, "message");
+    return Optional.ofNullable(
+        switch (code) {
+          case DECISIONS_PROPOSED ->
+              "A second operator must confirm " + countOf(count, "decision") + " made manually";
+          case TRANSACTIONS_PARKED ->
+              "%s has %s: check-backs have stopped, an operator must decide"
+                  .formatted(subject, countOf(count, "parked transaction"));
+          case TRANSACTIONS_WITHOUT_PRODUCER ->
+              "No producer of %s is connected to answer check-backs for %s"
+                  .formatted(subject, countOf(count, "open transaction"));
+          case SAGAS_PARKED ->
+              countOf(count, "saga") + " parked: an operator must retry or answer the step";
+          case SAGAS_FAILING -> countOf(count, "saga") + " with a step that keeps failing";
+          case GROUP_FAILING -> subject + " failed to process " + messages + " and is retrying";
+          case GROUP_BLOCKED ->
+              subject + " consumes in order and is blocked by a message; its lag is " + count;
+          case GROUP_PAUSED -> subject + " is paused; its lag is " + count;
+          case GROUP_SLOW -> subject + " is not keeping up: it is " + messages + " behind";
+          case GROUP_ABANDONED ->
+              "%s has %s to consume and has had no consumer for days: delete the group if it is no longer needed"
+                  .formatted(subject, messages);
+          case GROUP_WITHOUT_MEMBER -> subject + " has " + messages + " to consume and no consumer";
+          case DEAD_LETTERS -> subject + " dead-lettered " + messages + " in the last 24 hours";
+          case OVERLOADED ->
+              "The store is overloaded: in the last minute " + messages + " had to be rejected";
+          default -> null;
+        });
+  }
+}
