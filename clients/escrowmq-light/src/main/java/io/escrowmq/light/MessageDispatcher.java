@@ -3,13 +3,12 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.CallbackPool;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
-import io.escrowmq.light.internal.OutboundRequest;
-import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.SendAccumulator;
 import io.escrowmq.light.internal.SendGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.IntFunction;
@@ -38,7 +36,7 @@ final class MessageDispatcher {
   private final InFlightLimit limit;
   private final boolean compress;
   private final Semaphore capacity;
-  private final AtomicInteger roundRobin;
+  private final SendRouter router;
   private final Map<String, SendAccumulator<PendingSend>> accumulators = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
   private final CallbackPool callbacks;
@@ -55,7 +53,7 @@ final class MessageDispatcher {
     this.limit = limit;
     this.compress = compress;
     this.capacity = new Semaphore(limit.slots());
-    this.roundRobin = new AtomicInteger(transport.clock().random().nextInt());
+    this.router = new SendRouter(transport.clock());
     this.callbacks =
         new CallbackPool(
             DaemonThreads.factory("callback"),
@@ -358,47 +356,59 @@ final class MessageDispatcher {
     }
 
     void begin() {
+      route(
+          group.sends(),
+          clientContext.topicRouteCache().forSending(first.topic(), group.deadlineNanos()));
+    }
+
+    private void route(List<PendingSend> sends, CompletableFuture<PublishedRoute> lookup) {
       ClientFutures.whenComplete(
-          clientContext.topicRouteCache().forSending(first.topic(), group.deadlineNanos()),
+          lookup,
           (route, failure) -> {
             if (route == null) {
-              onFailed(group.sends(), Objects.requireNonNull(failure));
-            } else if (first.orderingKey() == null || group.sends().size() == 1) {
-              request(group.sends(), route);
+              onFailed(sends, Objects.requireNonNull(failure));
             } else {
-              requestPerQueue(route);
+              SendRouter.byQueue(sends, route).forEach(some -> request(some, route));
             }
           });
     }
 
-    private void requestPerQueue(PublishedRoute route) {
-      int queues = route.writeQueueCount();
-      Map<Integer, List<PendingSend>> byQueue = new HashMap<>();
-      for (PendingSend send : group.sends()) {
-        String key = Objects.requireNonNull(send.message().orderingKey());
-        byQueue
-            .computeIfAbsent(PublishedRoute.queueIndexOf(key, queues), unused -> new ArrayList<>())
-            .add(send);
-      }
-      byQueue.values().forEach(sends -> request(sends, route));
-    }
-
     private void request(List<PendingSend> sends, PublishedRoute route) {
-      SendOperation operation;
-      CompletableFuture<InboundFrame> response;
       try {
-        SendOperation.Destination destination = destinationOf(sends.get(0).message(), route);
-        operation =
-            new SendOperation(clientContext, sends, destination, compress, this::onBatchSupport);
-        response =
-            RetryingRequest.begin(
-                transport, operation, group.deadlineNanos(), Thread.currentThread().equals(writer));
+        request(sends, route, router.destinationsOf(sends.get(0), route).iterator());
       } catch (RuntimeException | Error e) { // includes a failure of an application's selector
         onFailed(sends, ClientFutures.failureOf(e));
-        return;
       }
+    }
+
+    /** The later messages of a key wait in the accumulator, so a new route keeps their order. */
+    private void request(
+        List<PendingSend> sends,
+        PublishedRoute route,
+        Iterator<SendOperation.Destination> destinations) {
+      SendOperation operation =
+          new SendOperation(
+              clientContext, sends, destinations.next(), compress, this::onBatchSupport);
+      CompletableFuture<InboundFrame> response =
+          RetryingRequest.begin(
+              transport, operation, group.deadlineNanos(), Thread.currentThread().equals(writer));
       ClientFutures.whenComplete(
-          response.thenAccept(frame -> onResponse(sends, operation, frame)),
+          response.thenAccept(frame -> {
+            if (!operation.needsNewRoute(frame)) {
+              onResponse(sends, operation, frame);
+              return;
+            }
+            sends.forEach(send -> send.setBrokerInDoubt(null));
+            if (destinations.hasNext()) {
+              request(sends, route, destinations);
+            } else {
+              route(
+                  sends,
+                  clientContext
+                      .topicRouteCache()
+                      .afterRefusal(first.topic(), route, frame.remark(), group.deadlineNanos()));
+            }
+          }),
           (none, failure) -> {
             if (failure != null) {
               onRequestFailed(sends, route, failure);
@@ -423,31 +433,13 @@ final class MessageDispatcher {
         ClientFutures.whenComplete(
             clientContext.topicRouteCache().queryForSending(first.topic(), group.deadlineNanos()),
             (current, lookupFailure) -> {
-              if (current != null && current.writeQueueCount() < route.writeQueueCount()) {
+              if (current != null && current.layout().queueCount() < route.layout().queueCount()) {
                 request(sends, current);
               } else {
                 onFailed(sends, failure);
               }
             });
       }
-    }
-
-    private SendOperation.Destination destinationOf(Outgoing message, PublishedRoute route) {
-      PublishedRoute.TargetQueue target = message.selectQueue(route).orElse(null);
-      if (target != null) {
-        return new SendOperation.Destination(target::broker, target.queue());
-      }
-      List<ServerChannel> candidates =
-          message
-              .find(PropertyCodec.IDEMPOTENCY_KEY)
-              .map(key -> List.of(route.brokerOf(key)))
-              .orElse(route.writableBrokers());
-      return new SendOperation.Destination(
-          () ->
-              candidates.size() == 1
-                  ? candidates.get(0)
-                  : ServerChannel.choose(candidates, roundRobin.incrementAndGet()),
-          OutboundRequest.ANY_QUEUE);
     }
 
     private void onBatchSupport(boolean supported) {

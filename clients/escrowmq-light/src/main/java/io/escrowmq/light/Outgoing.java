@@ -203,10 +203,10 @@ public final class Outgoing {
   }
 
   /** Returns the target queue, or empty if the message may go to any queue. */
-  Optional<PublishedRoute.TargetQueue> selectQueue(PublishedRoute route) {
+  Optional<KeyLayout.TargetQueue> selectQueue(KeyLayout layout) {
     return queue == null
-        ? Optional.ofNullable(orderingKey).map(route::selectQueue)
-        : Optional.of(route.selectQueue(queue));
+        ? Optional.ofNullable(orderingKey).map(layout::selectQueue)
+        : Optional.of(layout.selectQueue(queue));
   }
 
   /** Returns this message in the form in which a broker would deliver it. */

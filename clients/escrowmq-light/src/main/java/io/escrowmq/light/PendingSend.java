@@ -60,7 +60,7 @@ final class PendingSend extends QueuedSend {
     return brokerInDoubt;
   }
 
-  void setBrokerInDoubt(ServerChannel broker) {
+  void setBrokerInDoubt(@Nullable ServerChannel broker) {
     brokerInDoubt = broker;
   }
 

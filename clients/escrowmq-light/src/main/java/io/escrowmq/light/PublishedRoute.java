@@ -2,7 +2,6 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.OutboundRequest;
-import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.ServerEndpoint;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -23,15 +21,20 @@ import java.util.stream.IntStream;
  * @param brokerNames the sorted names in the latest route, including those without queues
  * @param cluster the cluster name
  * @param exists false if the topic does not exist, even if a send is about to create it
+ * @param stated the layouts that the name server states, ending with the current one. That layout
+ *     has no brokers if {@code brokerQueues} defines them
+ * @param layout the current layout
  */
 record PublishedRoute(
     List<BrokerQueues> brokerQueues,
     List<ServerChannel> writableBrokers,
     List<String> brokerNames,
     String cluster,
-    boolean exists) {
+    boolean exists,
+    List<KeyLayout> stated,
+    KeyLayout layout) {
 
-  static final PublishedRoute NONE = of(List.of(), List.of(), "");
+  static final PublishedRoute NONE = of(List.of(), List.of(), "", List.of());
 
   private static final int WRITE = 2;
   private static final int READ = 4;
@@ -53,11 +56,11 @@ record PublishedRoute(
   record BrokerQueues(
       ServerChannel broker, int writeQueues, int readQueues, boolean listed, long listedNanos) {}
 
-  /** One queue of one broker. */
-  record TargetQueue(ServerChannel broker, int queue) {}
-
   private static PublishedRoute of(
-      List<BrokerQueues> brokerQueueList, List<String> brokerNames, String cluster) {
+      List<BrokerQueues> brokerQueueList,
+      List<String> brokerNames,
+      String cluster,
+      List<KeyLayout> stated) {
     List<BrokerQueues> sorted =
         brokerQueueList.stream()
             .sorted(Comparator.comparing(entry -> entry.broker().name()))
@@ -67,7 +70,29 @@ record PublishedRoute(
             .filter(it -> it.listed() && it.writeQueues() > 0)
             .map(BrokerQueues::broker)
             .toList();
-    return new PublishedRoute(sorted, senders, brokerNames, cluster, !brokerQueueList.isEmpty());
+    return new PublishedRoute(
+        sorted,
+        senders,
+        brokerNames,
+        cluster,
+        !brokerQueueList.isEmpty(),
+        stated,
+        layoutOf(stated, sorted));
+  }
+
+  private static KeyLayout layoutOf(List<KeyLayout> stated, List<BrokerQueues> brokers) {
+    KeyLayout last =
+        stated.isEmpty()
+            ? new KeyLayout(KeyLayout.FIRST_VERSION, List.of())
+            : stated.get(stated.size() - 1);
+    return last.shares().isEmpty()
+        ? new KeyLayout(
+            last.version(),
+            brokers.stream()
+                .filter(it -> it.writeQueues() > 0)
+                .map(it -> new KeyLayout.Share(it.broker(), it.writeQueues()))
+                .toList())
+        : last;
   }
 
   /** Parses a name server's response and records the broker addresses in {@code brokerRegistry}. */
@@ -95,7 +120,11 @@ record PublishedRoute(
             new BrokerQueues(broker, Math.max(0, write), Math.max(0, read), true, nowNanos));
       }
     }
-    return of(brokerQueueList, serverChannels.keySet().stream().sorted().toList(), cluster);
+    List<KeyLayout> stated =
+        route.get("layouts").items().stream()
+            .map(it -> KeyLayout.parse(topic, it, brokerRegistry))
+            .toList();
+    return of(brokerQueueList, serverChannels.keySet().stream().sorted().toList(), cluster, stated);
   }
 
   /**
@@ -107,13 +136,16 @@ record PublishedRoute(
     List<BrokerQueues> all = new ArrayList<>(brokerQueues);
     for (BrokerQueues old : before.brokerQueues) {
       boolean missing = brokerQueues.stream().noneMatch(it -> it.broker().equals(old.broker()));
-      if (exists() && missing && nowNanos - old.listedNanos() < MAX_MISSING_NANOS) {
+      if (exists()
+          && stated.isEmpty()
+          && missing
+          && nowNanos - old.listedNanos() < MAX_MISSING_NANOS) {
         all.add(
             new BrokerQueues(
                 old.broker(), old.writeQueues(), old.readQueues(), false, old.listedNanos()));
       }
     }
-    return of(all, brokerNames, cluster);
+    return of(all, brokerNames, cluster, stated);
   }
 
   /**
@@ -126,11 +158,17 @@ record PublishedRoute(
     if (writableBrokers.isEmpty()) {
       return NONE;
     }
-    BrokerQueues template = brokerQueuesOf(topic);
-    int queues = Math.min(OutboundRequest.NEW_TOPIC_QUEUES, template.writeQueues());
-    BrokerQueues only =
-        new BrokerQueues(template.broker(), queues, queues, true, template.listedNanos());
-    return new PublishedRoute(List.of(only), List.of(only.broker()), brokerNames, cluster, false);
+    KeyLayout.Share template = layout.shareOf(topic);
+    int queues = Math.min(OutboundRequest.NEW_TOPIC_QUEUES, template.queues());
+    BrokerQueues only = new BrokerQueues(template.broker(), queues, queues, true, 0);
+    return new PublishedRoute(
+        List.of(only),
+        List.of(only.broker()),
+        brokerNames,
+        cluster,
+        false,
+        List.of(),
+        layoutOf(List.of(), List.of(only)));
   }
 
   /** Returns the brokers that have readable queues. */
@@ -154,9 +192,10 @@ record PublishedRoute(
     return queues(topic, BrokerQueues::writeQueues);
   }
 
-  /** Like {@link #writeQueues}, but omits brokers that the latest route does not list. */
+  /** Returns the queues of the layout, without brokers that the latest route does not list. */
   List<QueueName> listedWriteQueues(String topic) {
-    return queues(topic, entry -> entry.listed() ? entry.writeQueues() : 0);
+    return layoutOf(stated, brokerQueues.stream().filter(BrokerQueues::listed).toList())
+        .queues(topic);
   }
 
   private List<QueueName> queues(String topic, Function<BrokerQueues, Integer> count) {
@@ -167,67 +206,16 @@ record PublishedRoute(
         .toList();
   }
 
-  /**
-   * Returns the queue for an ordering key, using the same hash as SelectMessageQueueByHash in
-   * official producers.
-   */
-  TargetQueue selectQueue(String orderingKey) {
-    return selectQueue(queues -> queueIndexOf(orderingKey, queues));
+  /** Returns the former layouts, oldest first, whose brokers may know idempotency keys. */
+  List<KeyLayout> earlierLayouts() {
+    return stated.subList(0, Math.max(0, stated.size() - 1));
   }
 
-  /** Returns the index of a key's queue among the writable queues on all brokers. */
-  static int queueIndexOf(String orderingKey, int queues) {
-    return Math.abs(orderingKey.hashCode() % queues);
-  }
-
-  int writeQueueCount() {
-    return brokerQueues.stream().mapToInt(BrokerQueues::writeQueues).sum();
-  }
-
-  /**
-   * Returns the queue whose index {@code choice} selects, given the number of writable queues on
-   * all brokers.
-   */
-  TargetQueue selectQueue(IntUnaryOperator choice) {
-    int queues = writeQueueCount();
-    int chosen = choice.applyAsInt(queues);
-    int index = chosen;
-    for (BrokerQueues entry : brokerQueues) {
-      if (index < entry.writeQueues()) {
-        return new TargetQueue(entry.broker(), index);
-      }
-      index -= entry.writeQueues();
-    }
-    throw new ClientException(
-        ClientException.Kind.REFUSED,
-        ProtocolCodes.MESSAGE_ILLEGAL,
-        ("the message selects queue %s, but the topic has only %s writable queues, numbered"
-                + " from 0")
-            .formatted(chosen, queues),
-        null);
-  }
-
-  /**
-   * Returns the broker for an idempotency key or a transaction key. A key always maps to the same
-   * broker, because only the broker that has stored the key can detect a repetition.
-   */
-  ServerChannel brokerOf(String key) {
-    return brokerQueuesOf(key).broker();
-  }
-
-  /**
-   * Like {@link #brokerOf}, but chooses another broker if that broker no longer accepts the topic's
-   * messages.
-   */
+  /** Returns the broker of a transaction key, or another one if that broker refuses the topic. */
   ServerChannel writableBrokerOf(String key) {
-    ServerChannel preferred = brokerOf(key);
+    ServerChannel preferred = layout.shareOf(key).broker();
     return writableBrokers.contains(preferred)
         ? preferred
         : writableBrokers.get(Math.floorMod(key.hashCode(), writableBrokers.size()));
-  }
-
-  private BrokerQueues brokerQueuesOf(String key) {
-    List<BrokerQueues> all = brokerQueues.stream().filter(it -> it.writeQueues() > 0).toList();
-    return all.get(Math.floorMod(key.hashCode(), all.size()));
   }
 }

@@ -40,7 +40,7 @@ final class SendOperation implements RetryingRequest.Operation {
    *
    * @param brokers chooses the broker for each attempt
    */
-  record Destination(Supplier<ServerChannel> brokers, int queue) {}
+  record Destination(Supplier<ServerChannel> brokers, int queue, int layoutVersion) {}
 
   /**
    * Creates the operation without starting it.
@@ -97,7 +97,7 @@ final class SendOperation implements RetryingRequest.Operation {
     }
     String group = clientContext.producerGroup();
     if (!isBatch) {
-      OutboundRequest request = new OutboundRequest(ProtocolCodes.SEND);
+      OutboundRequest request = newRequest(ProtocolCodes.SEND);
       return first
           .message()
           .toRequest(request, group, destination.queue(), first.bornMs(), first.id())
@@ -106,10 +106,22 @@ final class SendOperation implements RetryingRequest.Operation {
     if (payloads == null) {
       payloads = RecordBatchEncoder.encode(sends, clientContext.idGenerator(), compress);
     }
-    return new OutboundRequest(ProtocolCodes.SEND_RECORD_BATCHES)
+    return newRequest(ProtocolCodes.SEND_RECORD_BATCHES)
         .withSendFields(group, topic(), destination.queue(), first.bornMs(), 0)
         .with("repeated", repeated)
         .withBody(payloads);
+  }
+
+  private OutboundRequest newRequest(int code) {
+    return KeyLayout.naming(destination.layoutVersion(), new OutboundRequest(code));
+  }
+
+  /**
+   * Whether the response says that the messages are not stored, and need another route. A batch
+   * with an unanswered attempt is first resent singly, which keeps the ids of its messages.
+   */
+  boolean needsNewRoute(InboundFrame response) {
+    return response.code() == ProtocolCodes.STALE_LAYOUT && !(isBatch && inDoubt);
   }
 
   private String topic() {
@@ -118,7 +130,9 @@ final class SendOperation implements RetryingRequest.Operation {
 
   @Override
   public boolean expects(int code) {
-    return code == ProtocolCodes.SUCCESS || (isBatch && ProtocolCodes.refusesBatch(code));
+    return code == ProtocolCodes.SUCCESS
+        || code == ProtocolCodes.STALE_LAYOUT
+        || (isBatch && ProtocolCodes.refusesBatch(code));
   }
 
   @Override

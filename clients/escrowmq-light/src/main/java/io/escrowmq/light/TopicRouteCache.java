@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientBackoff;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up topic routes on the name servers and caches them. Thread-safe and non-blocking. */
 final class TopicRouteCache implements ServerChannel.ChannelOwner {
@@ -23,7 +25,13 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    * The age at which a cached route is refreshed in the background. The old route is used until the
    * refresh completes.
    */
-  private static final long REFRESH_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long REFRESH_AGE_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+  /** The age from which a route is used only if no name server responds. */
+  private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The pause before a send is repeated with a layout that a broker has refused. */
+  private static final ClientBackoff REFUSAL_BACKOFF = new ClientBackoff(50, 50);
 
   /**
    * The timeout of one request to a name server. It is short, because another name server can be
@@ -44,7 +52,12 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   private volatile Function<String, CompletableFuture<Boolean>> topicCreator =
       topic -> CompletableFuture.completedFuture(false);
 
-  private record CachedRoute(PublishedRoute route, long sinceNanos) {}
+  /**
+   * A route and the time of its lookup.
+   *
+   * @param lastResort whether a lookup has failed since the route expired
+   */
+  private record CachedRoute(PublishedRoute route, long sinceNanos, boolean lastResort) {}
 
   /**
    * Creates the cache without connecting.
@@ -103,9 +116,44 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    */
   CompletableFuture<PublishedRoute> forSending(String topic, long deadlineNanos) {
     CachedRoute found = cache.get(topic);
-    return found != null && !found.route().writableBrokers().isEmpty()
-        ? of(topic)
-        : queryForSending(topic, deadlineNanos);
+    if (found == null || found.route().writableBrokers().isEmpty()) {
+      return queryForSending(topic, deadlineNanos);
+    }
+    long nowNanos = transport.clock().nanos();
+    if (found.lastResort() || nowNanos - found.sinceNanos() <= MAX_AGE_NANOS) {
+      return of(topic);
+    }
+    // An outage of the name servers must leave the send enough time.
+    long waitNanos =
+        Math.min((deadlineNanos - nowNanos) / 2, TimeUnit.MILLISECONDS.toNanos(REQUEST_TIMEOUT_MS));
+    return queryForSending(topic, nowNanos + waitNanos)
+        .exceptionallyCompose(failure -> {
+          cache.replace(topic, found, new CachedRoute(found.route(), found.sinceNanos(), true));
+          return forSending(topic, deadlineNanos);
+        });
+  }
+
+  /**
+   * Returns the route for a send whose layout a broker has refused. If the name server still has
+   * that layout, the route follows after a pause, because the name server or the broker is behind.
+   */
+  CompletableFuture<PublishedRoute> afterRefusal(
+      String topic, PublishedRoute refused, String reason, long deadlineNanos) {
+    return queryForSending(topic, deadlineNanos)
+        .thenCompose(route -> {
+          if (route.layout().version() != refused.layout().version()) {
+            return CompletableFuture.completedFuture(route);
+          }
+          long pauseMs = REFUSAL_BACKOFF.delayMs(1, clock());
+          if (deadlineNanos - clock().nanos() < TimeUnit.MILLISECONDS.toNanos(2 * pauseMs)) {
+            throw new ClientException(
+                ClientException.Kind.UNAVAILABLE,
+                "sending to topic " + topic + " was not possible: " + reason);
+          }
+          CompletableFuture<PublishedRoute> later = new CompletableFuture<>();
+          transport.runLater(pauseMs, () -> later.complete(route));
+          return later;
+        });
   }
 
   /** Like {@link #forSending}, but always fetches the route from a name server. */
@@ -218,7 +266,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       cache.clear();
     }
     if (route.exists()) {
-      cache.put(topic, new CachedRoute(route, nowNanos));
+      cache.put(topic, new CachedRoute(route, nowNanos, false));
     } else {
       cache.remove(topic);
     }
@@ -238,8 +286,22 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    */
   CompletableFuture<InboundFrame> query(
       OutboundRequest request, String description, int acceptedCode) {
-    return RetryingRequest.begin(
-        transport, new NameServerQuery(request, description, acceptedCode));
+    return ask(
+        new NameServerQuery(request, description, acceptedCode, nameServers), transport.deadline());
+  }
+
+  /** A refusal is final only if no other name server responds, because it may be one server's. */
+  private CompletableFuture<InboundFrame> ask(NameServerQuery query, long deadlineNanos) {
+    return RetryingRequest.begin(transport, query, deadlineNanos, false)
+        .exceptionallyCompose(failure -> {
+          ClientException why = ClientFutures.failureOf(failure);
+          if (why.kind() != ClientException.Kind.REFUSED || query.candidates.size() == 1) {
+            return CompletableFuture.failedFuture(why);
+          }
+          long soonNanos = clock().nanos() + TimeUnit.MILLISECONDS.toNanos(2 * REQUEST_TIMEOUT_MS);
+          return ask(query.withoutLastServer(), soonNanos)
+              .exceptionallyCompose(other -> CompletableFuture.failedFuture(why));
+        });
   }
 
   /** Returns the connection failure if no name server is reachable. */
@@ -263,11 +325,26 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     private final OutboundRequest outboundRequest;
     private final String description;
     private final int acceptedCode;
+    private final List<ServerChannel> candidates;
+    private volatile @Nullable ServerChannel asked;
 
-    NameServerQuery(OutboundRequest request, String description, int acceptedCode) {
+    NameServerQuery(
+        OutboundRequest request,
+        String description,
+        int acceptedCode,
+        List<ServerChannel> candidates) {
       this.outboundRequest = request;
       this.description = description;
       this.acceptedCode = acceptedCode;
+      this.candidates = candidates;
+    }
+
+    NameServerQuery withoutLastServer() {
+      return new NameServerQuery(
+          outboundRequest,
+          description,
+          acceptedCode,
+          candidates.stream().filter(it -> !it.equals(asked)).toList());
     }
 
     /** Keeps the current name server while it is healthy; otherwise goes round-robin. */
@@ -275,10 +352,11 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     public ServerChannel channel() {
       ServerChannel last = currentNameServer;
       ServerChannel next =
-          last.isHealthy()
+          last.isHealthy() && candidates.contains(last)
               ? last
-              : ServerChannel.choose(nameServers, nameServers.indexOf(last) + 1);
+              : ServerChannel.choose(candidates, candidates.indexOf(last) + 1);
       currentNameServer = next;
+      asked = next;
       return next;
     }
 

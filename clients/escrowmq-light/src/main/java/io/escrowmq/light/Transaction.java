@@ -6,11 +6,9 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +33,18 @@ public final class Transaction {
   /** The response for each added message, by sequence number. */
   private final List<CompletableFuture<InboundFrame>> holds = new ArrayList<>();
 
-  private final Set<String> topics = new HashSet<>();
+  /** The last messages, which are not yet known to be held. */
+  private final List<Addition> unconfirmed = new ArrayList<>();
+
+  /** The routes in use. A transaction keeps them, so that its keys stay on its broker. */
+  private final Map<String, PublishedRoute> routes = new HashMap<>();
+
   private @Nullable ServerChannel broker;
-  private int awaitedHolds;
+
   private @Nullable ClientException failure;
   private Outcome decided = Outcome.UNKNOWN;
+
+  private record Addition(int sequence, Outgoing message, String id, long bornMs) {}
 
   Transaction(Transactions transactions, String key) {
     this.transactions = transactions;
@@ -104,13 +109,47 @@ public final class Transaction {
   public void awaitHeld() {
     requireNoFailure();
     try {
-      for (; awaitedHolds < holds.size(); awaitedHolds++) {
+      long deadline = transactions.deadline();
+      for (Addition addition : unconfirmed) {
+        while (isStale(addition)) {
+          routeAgain(deadline);
+        }
         transactions.checkOrdering(
-            ClientFutures.await(holds.get(awaitedHolds), this::describeAdding));
+            ClientFutures.await(holds.get(addition.sequence()), this::describeAdding));
       }
+      unconfirmed.clear();
     } catch (ClientException e) {
       throw failed(e);
     }
+  }
+
+  /** Waits for a message's response, and returns whether a resize has outdated its route. */
+  private boolean isStale(Addition addition) {
+    return ClientFutures.await(
+        holds
+            .get(addition.sequence())
+            .handle((held, cause) ->
+                cause != null
+                    && ClientFutures.failureOf(cause).code() == ProtocolCodes.STALE_LAYOUT),
+        this::describeAdding);
+  }
+
+  /**
+   * Sends the refused messages again. A transaction without other messages may change its broker.
+   */
+  private void routeAgain(long deadline) {
+    List<Addition> refused = unconfirmed.stream().filter(this::isStale).toList();
+    TopicRouteCache cache = transactions.clientContext().topicRouteCache();
+    for (String topic : refused.stream().map(it -> it.message().topic()).distinct().toList()) {
+      routes.computeIfPresent(
+          topic,
+          (same, old) ->
+              ClientFutures.await(
+                  cache.afterRefusal(topic, old, "the topic is being resized", deadline),
+                  this::describeAdding));
+    }
+    broker = refused.size() == holds.size() ? null : broker;
+    submit(refused, deadline);
   }
 
   private ClientException failed(ClientException cause) {
@@ -118,7 +157,7 @@ public final class Transaction {
     if (cause.kind() == ClientException.Kind.REFUSED) {
       // A cached route may list a queue that its topic no longer has. Without a refresh, the next
       // transactions would be refused too.
-      topics.forEach(transactions.clientContext().topicRouteCache()::refresh);
+      routes.keySet().forEach(transactions.clientContext().topicRouteCache()::refresh);
     }
     return cause;
   }
@@ -128,43 +167,63 @@ public final class Transaction {
   }
 
   private void add(List<Outgoing> messages) {
-    messages.forEach(message -> topics.add(message.topic()));
-    String description = describeAdding();
-    long deadline = transactions.deadline();
-    List<PublishedRoute.TargetQueue> targetQueues = new ArrayList<>();
-    // The route of a topic that does not exist yet is not cached, and costs a request.
-    Map<String, PublishedRoute> routes = new HashMap<>();
+    routes.values().removeIf(route -> !route.exists());
+    ClientContext context = transactions.clientContext();
+    List<Addition> additions = new ArrayList<>();
     for (Outgoing message : messages) {
+      additions.add(
+          new Addition(
+              holds.size() + additions.size(),
+              message,
+              message.id(context.idGenerator()),
+              context.clock().nowMs()));
+    }
+    submit(additions, transactions.deadline());
+    unconfirmed.addAll(additions);
+  }
+
+  private void submit(List<Addition> additions, long deadline) {
+    String description = describeAdding();
+    List<KeyLayout.TargetQueue> targetQueues = new ArrayList<>();
+    for (Addition addition : additions) {
+      Outgoing message = addition.message();
       PublishedRoute route =
           routes.computeIfAbsent(message.topic(), topic -> routeOf(topic, deadline));
       targetQueues.add(selectQueue(message, route));
     }
     // Only a request with the key can be ordered.
     String id = transactions.isOrdered() ? null : confirmedId();
-    for (int i = 0; i < messages.size(); i++) {
+    for (int i = 0; i < additions.size(); i++) {
+      Addition addition = additions.get(i);
       OutboundRequest request =
-          new OutboundRequest(ProtocolCodes.ADD_TO_TRANSACTION).with("sequence", holds.size());
+          new OutboundRequest(ProtocolCodes.ADD_TO_TRANSACTION)
+              .with("sequence", addition.sequence());
       request =
           id == null ? request.with("transactionKey", key) : request.with("transactionId", id);
       request = transactions.isOrdered() ? request.with("ordered", true) : request;
-      PublishedRoute.TargetQueue targetQueue = targetQueues.get(i);
+      KeyLayout.TargetQueue targetQueue = targetQueues.get(i);
       transactions
           .lingerOf(targetQueue.broker())
           .onHalfMessage(transactions.clientContext().clock().nanos());
-      long nowMs = transactions.clientContext().clock().nowMs();
-      Outgoing message = messages.get(i);
       request =
-          message.toRequest(
-              request,
-              transactions.group(),
-              targetQueue.queue(),
-              nowMs,
-              message.id(transactions.clientContext().idGenerator()));
+          addition
+              .message()
+              .toRequest(
+                  KeyLayout.naming(targetQueue.version(), request),
+                  transactions.group(),
+                  targetQueue.queue(),
+                  addition.bornMs(),
+                  addition.id());
       // If there is only one message, this thread writes the request itself, which is fastest.
       // Otherwise a writer thread writes the requests together.
-      holds.add(
+      CompletableFuture<InboundFrame> hold =
           transactions.send(
-              targetQueue.broker(), request, description, deadline, messages.size() == 1));
+              targetQueue.broker(), request, description, deadline, additions.size() == 1);
+      if (addition.sequence() < holds.size()) {
+        Future<?> unused = holds.set(addition.sequence(), hold);
+      } else {
+        holds.add(hold);
+      }
     }
   }
 
@@ -189,21 +248,20 @@ public final class Transaction {
    * ordering key, or else the transaction key, determines the broker, so a transaction that is
    * repeated after a crash reaches the same broker.
    */
-  private PublishedRoute.TargetQueue selectQueue(Outgoing message, PublishedRoute route) {
-    Optional<PublishedRoute.TargetQueue> ordered = message.selectQueue(route);
+  private KeyLayout.TargetQueue selectQueue(Outgoing message, PublishedRoute route) {
+    Optional<KeyLayout.TargetQueue> ordered = message.selectQueue(route.layout());
     ServerChannel holder =
         broker != null
             ? broker
             : ordered
-                .map(PublishedRoute.TargetQueue::broker)
+                .map(KeyLayout.TargetQueue::broker)
                 .orElseGet(() -> route.writableBrokerOf(key));
     broker = holder;
-    PublishedRoute.TargetQueue targetQueue =
-        ordered.orElse(new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE));
+    KeyLayout.TargetQueue anyQueue =
+        new KeyLayout.TargetQueue(holder, OutboundRequest.ANY_QUEUE, KeyLayout.NO_VERSION);
+    KeyLayout.TargetQueue targetQueue = ordered.orElse(anyQueue);
     if (!route.exists()) { // this message creates its topic
-      return targetQueue.broker().equals(holder)
-          ? targetQueue
-          : new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE);
+      return targetQueue.broker().equals(holder) ? targetQueue : anyQueue;
     }
     if (!targetQueue.broker().equals(holder) || !route.writableBrokers().contains(holder)) {
       throw new ClientException(

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -318,10 +319,19 @@ public final class Wire {
 
   /** Like {@link #writeQueues}, for EscrowMQ, whose routes also list the brokers that are down. */
   public CompletableFuture<List<QueueName>> listedWriteQueues(String topic) {
+    return withLayout(topic, (queues, version) -> queues);
+  }
+
+  /**
+   * Like {@link #listedWriteQueues}, and passes the queues and their layout version to a function.
+   */
+  public <T> CompletableFuture<T> withLayout(
+      String topic, BiFunction<List<QueueName>, Integer, T> function) {
     return clientContext
         .topicRouteCache()
         .forSending(topic, clientContext.transport().deadline())
-        .thenApply(route -> route.listedWriteQueues(topic));
+        .thenApply(
+            route -> function.apply(route.listedWriteQueues(topic), route.layout().version()));
   }
 
   /** Returns a random writable queue of a topic, preferring a healthy broker. */
@@ -387,7 +397,7 @@ public final class Wire {
 
   /** Returns the queue of an ordering key among the result of {@link #writeQueues}. */
   public static QueueName queueOf(String orderingKey, List<QueueName> queues) {
-    return queues.get(PublishedRoute.queueIndexOf(orderingKey, queues.size()));
+    return queues.get(KeyLayout.queueIndexOf(orderingKey, queues.size()));
   }
 
   /** Returns the exception for a feature that the server does not have. */

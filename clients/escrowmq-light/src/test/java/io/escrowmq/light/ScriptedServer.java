@@ -43,6 +43,8 @@ final class ScriptedServer implements AutoCloseable {
   private volatile Map<String, ScriptedServer> route = Map.of("a", this);
   private final Semaphore ignored = new Semaphore(0);
   private volatile int queueCount = 2;
+  private final List<String> layouts = new CopyOnWriteArrayList<>();
+  private volatile boolean refusesRoutes;
   private volatile boolean silent;
   private volatile String mixedModeTopics = "";
   private volatile boolean recordBatches;
@@ -104,6 +106,17 @@ final class ScriptedServer implements AutoCloseable {
   /** Sets the brokers, by name, that the route of every topic lists. */
   void routesTo(Map<String, ScriptedServer> brokers) {
     route = brokers;
+  }
+
+  /** Adds a layout version in which one broker has all queues. */
+  void addLayout(String name, ScriptedServer broker) {
+    layouts.add(
+        "{'version':%s,'brokers':[{'name':'%s','address':'%s','queues':2}]}"
+            .formatted(layouts.size() + 1, name, broker.address()));
+  }
+
+  void refuseRoutes(boolean refuses) {
+    refusesRoutes = refuses;
   }
 
   /** Sets the topics that heartbeat responses report as read in both modes. */
@@ -193,6 +206,8 @@ final class ScriptedServer implements AutoCloseable {
       asked.add(request);
     } else if (silent) {
       ignored.release();
+    } else if (refusesRoutes) {
+      request.answer(ProtocolCodes.NO_PERMISSION);
     } else if (failsHeartbeats && code == ProtocolCodes.HEARTBEAT) {
       request.answer(ProtocolCodes.SYSTEM_ERROR);
     } else {
@@ -219,7 +234,9 @@ final class ScriptedServer implements AutoCloseable {
           "{'brokerName':'%s','perm':6,'readQueueNums':%s,'writeQueueNums':%<s}"
               .formatted(name, queueCount));
     });
-    return "{'brokerDatas':%s,'queueDatas':%s}".formatted(brokers, queues).replace('\'', '"');
+    return "{'brokerDatas':%s,'queueDatas':%s,'layouts':%s}"
+        .formatted(brokers, queues, layouts)
+        .replace('\'', '"');
   }
 
   /** Encodes a message of queue 0, as in the response to a pop. */

@@ -220,8 +220,7 @@ final class BrokerSession {
             .map(next ->
                 next.row()
                     .toMessage(
-                        next.target().queue(),
-                        bodies.getOrDefault(next.row().id(), next.row().body())))
+                        next.target(), bodies.getOrDefault(next.row().id(), next.row().body())))
             .toList();
     ByteBuffer identity = lease.identityOf(rows).encode();
     state =
@@ -235,7 +234,8 @@ final class BrokerSession {
     long bytes = 0;
     for (int index = 0; index < candidates.size(); index++) {
       OutboxRow row = candidates.get(index).row();
-      bytes += row.toMessage(0, row.body()).sizeBytes() + row.unreadBytes();
+      bytes +=
+          row.toMessage(candidates.get(index).target(), row.body()).sizeBytes() + row.unreadBytes();
       if (index > 0 && bytes > OutboxBrokers.MAX_BATCH_BYTES) {
         return candidates.subList(0, index);
       }

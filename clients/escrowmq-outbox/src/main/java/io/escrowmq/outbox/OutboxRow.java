@@ -1,5 +1,6 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -27,8 +28,8 @@ record OutboxRow(
     return Math.max(0, bodyBytes - body.remaining());
   }
 
-  Message toMessage(int queue, ByteBuffer wholeBody) {
-    return new Message(topic, queue, createdAtMs, properties, wholeBody);
+  Message toMessage(OutboxBrokers.Target target, ByteBuffer wholeBody) {
+    return new Message(topic, target.queue(), createdAtMs, properties, wholeBody, target.layout());
   }
 
   static List<RowId> ids(List<OutboxRow> rows) {

@@ -38,6 +38,7 @@ final class RowDispatcher {
   private final RowScanner scanner;
   private final RowRouter router;
   private final RowReleaser releaser;
+  private final RowReassigner reassigner;
   private final Map<String, BrokerSession> sessions = new TreeMap<>();
   private boolean soleBrokerConsidered;
 
@@ -63,6 +64,7 @@ final class RowDispatcher {
     this.scanner = new RowScanner(store);
     this.router = new RowRouter(store, scanner, lease, routes, context);
     this.releaser = new RowReleaser(store, router, lease);
+    this.reassigner = new RowReassigner(store, router);
     readStates();
   }
 
@@ -116,12 +118,22 @@ final class RowDispatcher {
     if (canRouteNewRows()) {
       dispatchNewIfDue();
     }
+    reassign();
     for (BrokerSession session : List.copyOf(sessions.values())) {
       dispatchAssigned(session);
       session.clearProblemIfIdle();
       session.listenForWakeUp();
     }
     if (isReleaseDue()) {
+      context.signal();
+    }
+  }
+
+  private void reassign() throws SQLException {
+    Optional<RowReassigner.Move> move =
+        reassigner.next(broker -> sessions.containsKey(broker) && sessions.get(broker).isReady());
+    if (move.isPresent()) {
+      assign(move.get().rows(), move.get().state());
       context.signal();
     }
   }
@@ -236,7 +248,7 @@ final class RowDispatcher {
   }
 
   private void dispatchAssigned(BrokerSession session) throws SQLException {
-    if (!session.isReady() || !session.hasAssignedRows()) {
+    if (!session.isReady() || !session.hasAssignedRows() || reassigner.isPending()) {
       return;
     }
     String state = RowStates.ASSIGNED + session.broker();
@@ -244,6 +256,10 @@ final class RowDispatcher {
     List<OutboxRow> rows = RowScanner.upTo(routedUpToId, page);
     Optional<List<RoutedRow>> routed = router.route(rows, state);
     if (routed.isEmpty()) {
+      return;
+    }
+    if (reassigner.isPending()) {
+      context.signal();
       return;
     }
     session.setHasAssignedRows(rows.size() < page.size() || page.size() == RowStore.MAX_PAGE_ROWS);

@@ -1,5 +1,6 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Refusal;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Route;
 import java.sql.SQLException;
@@ -30,6 +31,11 @@ final class RowRouter {
   private final RouteResolver routes;
   private final RelayContext context;
   private final Map<String, Deferral> deferrals = new TreeMap<>();
+
+  /** The layout version last used for each resized topic. */
+  private final Map<String, Integer> layouts = new HashMap<>();
+
+  private int layoutChanges;
   private boolean hasRejected;
 
   private record Deferral(long firstId, long retryAtMs, String reason) {}
@@ -102,12 +108,48 @@ final class RowRouter {
         if (route == null) {
           triage.refuse(row, result.permanent(), result.reason());
         } else {
-          routed.add(new RoutedRow(row, route.targetOf(row.properties())));
+          routed.add(routed(row, route));
         }
       }
     }
     triage.apply(state);
     return Optional.of(routed);
+  }
+
+  private RoutedRow routed(OutboxRow row, Route route) {
+    OutboxBrokers.Target target = route.targetOf(row.properties());
+    if (target.layout() != layouts.getOrDefault(row.topic(), OutboxBrokers.FIRST_LAYOUT)) {
+      layouts.put(row.topic(), target.layout());
+      layoutChanges++;
+    }
+    return new RoutedRow(row, target);
+  }
+
+  /** Returns how often a topic's route has had another layout version than before. */
+  int layoutChanges() {
+    return layoutChanges;
+  }
+
+  /**
+   * Returns the rows whose ordering key belongs to another broker, or empty while a route is being
+   * looked up. Changes no row.
+   */
+  Optional<List<RoutedRow>> misplaced(List<OutboxRow> rows, String broker) {
+    return routes
+        .resolve(rows.stream().map(OutboxRow::topic).distinct().toList())
+        .map(results -> {
+          List<RoutedRow> found = new ArrayList<>();
+          for (OutboxRow row : rows) {
+            Route route = Objects.requireNonNull(results.get(row.topic())).route();
+            if (route == null) {
+              layouts.remove(row.topic()); // so that the topic's next route counts as a change
+            } else {
+              found.add(routed(row, route));
+            }
+          }
+          found.removeIf(it -> it.target().queue() < 0 || it.target().broker().equals(broker));
+          return found;
+        });
   }
 
   /** Moves the rows that a broker has refused out of their state. */

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 /** Brokers in memory. Tests choose when requests arrive, and which responses are lost. */
 final class FakeBrokers implements OutboxBrokers {
   volatile List<String> names = List.of("a");
+  volatile int layout = FIRST_LAYOUT;
   final Set<String> down = Collections.synchronizedSet(new HashSet<>());
   final Set<String> missingTopics = Collections.synchronizedSet(new HashSet<>());
   final Set<String> deniedTopics = Collections.synchronizedSet(new HashSet<>());
@@ -85,6 +86,7 @@ final class FakeBrokers implements OutboxBrokers {
   @Override
   public CompletableFuture<Route> route(String topic) {
     List<String> all = names;
+    int version = layout;
     return CompletableFuture.supplyAsync(
         () -> {
           if (missingTopics.contains(topic)) {
@@ -104,7 +106,8 @@ final class FakeBrokers implements OutboxBrokers {
                               .orElse("0")
                               .hashCode(),
                           all.size())),
-                  0);
+                  0,
+                  version);
         },
         network);
   }
@@ -153,7 +156,9 @@ final class FakeBrokers implements OutboxBrokers {
           }
           List<Refusal> refusals = new ArrayList<>();
           for (int index = 0; index < messages.size(); index++) {
-            if (refusedBodies.contains(bodyOf(messages.get(index)))) {
+            if (messages.get(index).layout() != layout) {
+              refusals.add(new Refusal(index, false, "stale layout"));
+            } else if (refusedBodies.contains(bodyOf(messages.get(index)))) {
               refusals.add(new Refusal(index, true, "illegal body"));
             } else if (deniedTopics.contains(messages.get(index).topic())) {
               refusals.add(new Refusal(index, true, "user bank may not Pub"));

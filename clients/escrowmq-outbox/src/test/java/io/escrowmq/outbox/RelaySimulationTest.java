@@ -7,6 +7,7 @@ import io.escrowmq.tables.DatabaseVendor;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs three relays on one thread, with seeded faults: late requests, lost responses of brokers and
- * of the database, pauses between any two statements, kills, outages and rejections.
+ * of the database, pauses between any two statements, kills, outages, rejections and resizes.
  */
 class RelaySimulationTest {
   private static final long SEED = Long.getLong("escrowmq.seed", 1);
@@ -78,9 +79,15 @@ class RelaySimulationTest {
 
     void check() throws Exception {
       events(1_000);
-      boolean grows = Math.floorMod(seed, 3) == 1;
-      brokers.names = grows ? ALL_BROKERS : brokers.names;
-      events(1_000);
+      for (int resizes = 0; resizes < 10; resizes++) {
+        if (Math.floorMod(seed, 3) != 2) {
+          List<String> moved = new ArrayList<>(ALL_BROKERS);
+          Collections.shuffle(moved, random);
+          brokers.names = moved;
+          brokers.layout++;
+        }
+        events(100);
+      }
       faults = false;
       repair();
       for (int tick = 0; tick < 300; tick++) {
@@ -100,10 +107,8 @@ class RelaySimulationTest {
       assertThat(brokers.positionCount())
           .as("sources, seed %s", seed)
           .isEqualTo(brokers.names.size());
-      // New queues move keys, as for plain sends.
-      if (!grows) {
-        assertThat(byKey(brokers.bodies())).as("seed %s", seed).isEqualTo(byKey(committed));
-      }
+
+      assertThat(byKey(brokers.bodies())).as("seed %s", seed).isEqualTo(byKey(committed));
     }
 
     private static Map<Character, List<String>> byKey(List<String> bodies) {

@@ -73,6 +73,7 @@ public final class ProtocolCodes {
   public static final int KEY_USED = 604;
   public static final int TRANSACTION_DECIDED = 30_102;
   public static final int TRANSACTION_CONFLICT = 30_103;
+  public static final int STALE_LAYOUT = 30_105;
 
   /** The decisions of {@link #END_TRANSACTION}. */
   public static final int COMMIT = 8;

@@ -5,13 +5,16 @@ import io.escrowmq.protocol.remoting.request.OutboxBatchDecoder;
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
+import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.OutboxServices;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -31,12 +34,14 @@ final class OutboxRequestHandler {
       case RequestCodes.OUTBOX_APPEND ->
           outboxes
               .append(
-                  OutboxBatchDecoder.decode(
-                      lease(fields),
-                      fields.longNumber("sequence"),
-                      body,
-                      from.clientId(),
-                      from.remoteAddress()))
+                  withLayouts(
+                      fields,
+                      OutboxBatchDecoder.decode(
+                          lease(fields),
+                          fields.longNumber("sequence"),
+                          body,
+                          from.clientId(),
+                          from.remoteAddress())))
               .thenApply(OutboxRequestHandler::result);
       case RequestCodes.OUTBOX_REPORT ->
           outboxes.report(lease(fields), report(fields)).thenApply(_ -> RemotingResponse.success());
@@ -47,6 +52,21 @@ final class OutboxRequestHandler {
               .awaitWake(lease(fields), Duration.ofMillis(fields.longOr("waitMs", 0)))
               .thenApply(woken -> RemotingResponse.success(Map.of("woken", woken.toString())));
     };
+  }
+
+  /** Adds its topic's layout version to each message whose key has chosen a queue. */
+  private static OutboxBatch withLayouts(RequestFields fields, OutboxBatch batch) {
+    int common = fields.numberOr("layout", 0);
+    List<SendRequest> messages =
+        batch.messages().stream()
+            .map(it ->
+                it.queue() < 0
+                    ? it
+                    : it.toBuilder()
+                        .layoutVersion(fields.numberOr("layout." + it.topic(), common))
+                        .build())
+            .toList();
+    return new OutboxBatch(batch.lease(), batch.sequence(), batch.identity(), messages);
   }
 
   private static OutboxLease lease(RequestFields fields) {

@@ -14,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface OutboxBrokers {
 
+  /** The layout version of a topic that was never resized. */
+  int FIRST_LAYOUT = 1;
+
   /** The maximum number of messages in a batch. */
   int MAX_BATCH_MESSAGES = 4_000;
 
@@ -55,7 +58,13 @@ public interface OutboxBrokers {
    * @param queue the queue of the message's {@link Target}
    * @param properties in the format of {@code PropertyCodec}, with the message's id
    */
-  record Message(String topic, int queue, long bornMs, String properties, ByteBuffer body) {
+  record Message(
+      String topic, int queue, long bornMs, String properties, ByteBuffer body, int layout) {
+
+    /** Creates a message for a topic that was never resized. */
+    public Message(String topic, int queue, long bornMs, String properties, ByteBuffer body) {
+      this(topic, queue, bornMs, properties, body, FIRST_LAYOUT);
+    }
 
     /** Returns an upper bound of the message's size in a request. */
     public int sizeBytes() {
@@ -67,8 +76,15 @@ public interface OutboxBrokers {
    * The destination of a message.
    *
    * @param queue -1 lets the broker choose
+   * @param layout the version of the topic's layout
    */
-  record Target(String broker, int queue) {}
+  record Target(String broker, int queue, int layout) {
+
+    /** Creates a destination in a topic that was never resized. */
+    public Target(String broker, int queue) {
+      this(broker, queue, FIRST_LAYOUT);
+    }
+  }
 
   /** A snapshot of a topic's route. */
   @FunctionalInterface

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Sends the requests of outbox relays over the connections of a client. Thread-safe. */
@@ -52,8 +53,8 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
 
   @Override
   public CompletableFuture<Route> route(String topic) {
-    return wire.listedWriteQueues(topic)
-        .thenApply(queues -> properties -> targetOf(properties, queues));
+    return wire.withLayout(
+        topic, (queues, layout) -> properties -> targetOf(properties, queues, layout));
   }
 
   @Override
@@ -94,7 +95,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
                     .noneMatch(refusal -> refusal.reason().startsWith("user ")));
   }
 
-  private static Target targetOf(String properties, List<QueueName> queues) {
+  private static Target targetOf(String properties, List<QueueName> queues, int layout) {
     Optional<String> orderingKey = PropertyCodec.find(properties, PropertyCodec.ORDERING_KEY);
     // The keys come before the id, because a compacted topic needs each key on one broker.
     String key =
@@ -104,7 +105,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
             .orElse("");
     QueueName queue = Wire.queueOf(key, queues);
     return new Target(
-        queue.broker(), orderingKey.isPresent() ? queue.id() : OutboundRequest.ANY_QUEUE);
+        queue.broker(), orderingKey.isPresent() ? queue.id() : OutboundRequest.ANY_QUEUE, layout);
   }
 
   @Override
@@ -123,8 +124,13 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
     OutboundRequest request =
         request(ProtocolCodes.OUTBOX_APPEND, lease)
             .with("sequence", sequence)
+            .with("layout", FIRST_LAYOUT)
             .needingPriorities(messages.stream().anyMatch(RemoteOutboxBrokers::hasPriority))
             .withBody(OutboxCodec.encodeBatch(identity, messages));
+    messages.stream()
+        .filter(it -> it.layout() != FIRST_LAYOUT)
+        .collect(Collectors.toMap(Message::topic, Message::layout, Math::min))
+        .forEach((topic, layout) -> request.with("layout." + topic, layout));
     return ask(
             broker,
             request,

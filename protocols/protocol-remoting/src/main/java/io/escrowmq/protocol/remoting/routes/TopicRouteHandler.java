@@ -12,12 +12,15 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.Routes.Route;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Handles route lookups, which are the name server's role, and topic creation. */
 public final class TopicRouteHandler {
@@ -35,29 +38,46 @@ public final class TopicRouteHandler {
    * the client switch to a server with current routes.
    */
   public RemotingResponse route(RemotingRequest.Route request) {
-    RemotingResponse response = routeResponse(routes.of(request.topic()), request);
+    RemotingResponse response = routeResponse(request);
     return routes.isCutOff() ? response.thenClose() : response;
   }
 
-  private static RemotingResponse routeResponse(List<Route> found, RemotingRequest.Route request) {
+  private RemotingResponse routeResponse(RemotingRequest.Route request) {
+    // The layout is read first: a broker refuses an old version, but would accept old queues.
+    Optional<TopicLayout> layout = routes.layout(request.topic());
+    List<Route> found = routes.of(request.topic());
     return found.isEmpty()
         ? RemotingResponse.error(
             ResponseCodes.TOPIC_NOT_EXIST,
             "No topic route info in name server for the topic: "
                 + request.topic()
                 + ". Create the topic, or check its name")
-        : RemotingResponse.json(json(found, request.quotedKeys()));
+        : RemotingResponse.json(
+            json(
+                found,
+                request.quotedKeys(),
+                layout.map(it -> RouteLayouts.json(it, found, routes)).orElse(null)));
   }
 
   /** Converts the routes of a topic to the JSON that clients expect. */
   public static Object json(List<Route> routes, boolean quotedKeys) {
+    return json(routes, quotedKeys, null);
+  }
+
+  private static Object json(List<Route> routes, boolean quotedKeys, @Nullable List<?> layouts) {
     boolean ordered = routes.stream().anyMatch(route -> route.topic().ordered());
     Stream<Route> withQueues = routes.stream().filter(TopicRouteHandler::hasQueues);
     return object(
-        "brokerDatas", routes.stream().map(route -> json(route.broker(), quotedKeys)).toList(),
-        "filterServerTable", Map.of(),
-        "orderTopicConf", ordered ? order(routes) : null,
-        "queueDatas", withQueues.map(TopicRouteHandler::json).toList());
+        "brokerDatas",
+        routes.stream().map(route -> json(route.broker(), quotedKeys)).toList(),
+        "filterServerTable",
+        Map.of(),
+        "layouts",
+        layouts,
+        "orderTopicConf",
+        ordered ? order(routes) : null,
+        "queueDatas",
+        withQueues.map(TopicRouteHandler::json).toList());
   }
 
   private static String order(List<Route> routes) {
