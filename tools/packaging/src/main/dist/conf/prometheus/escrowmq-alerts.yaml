@@ -111,6 +111,14 @@ groups:
         annotations:
           summary: "starts and answers of sagas wait to be read on {{ $labels.instance }}"
           runbook: docs/operating/alerts.md#escrowmqsagasstalled
+      - alert: EscrowMQForwardsStalled
+        expr: escrowmq_broker_forward_oldest_ms > 10000
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "messages on {{ $labels.instance }} wait for another shard"
+          runbook: docs/operating/alerts.md#escrowmqforwardsstalled
       - alert: EscrowMQJobUnhealthy
         expr: max without (instance) (escrowmq_job_unhealthy) > 0
         for: 5m

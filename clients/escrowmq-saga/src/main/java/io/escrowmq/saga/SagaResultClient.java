@@ -19,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Queries, awaits and cancels one saga. The saga is looked up on every broker, because its key does
- * not determine its broker: a saga that starts in a transaction is stored on the broker of that
- * transaction. Used by one thread.
+ * Queries, awaits and cancels one saga. The saga is looked up on every broker, because a saga that
+ * began before the cluster had a catalog can be on any of them. Used by one thread.
  */
 final class SagaResultClient {
   private static final long MAX_POLL_MS = 10_000;
@@ -53,7 +52,13 @@ final class SagaResultClient {
   }
 
   Optional<SagaState> state() {
-    return response(find()).map(Report::state);
+    Optional<Report> found = response(find());
+    // A broker that forwards the start responds once the saga exists on its own broker, which may
+    // have responded earlier.
+    if (found.isEmpty() && response(wire.knownBrokers(Saga.TOPIC)).size() > 1) {
+      found = response(find());
+    }
+    return found.map(Report::state);
   }
 
   Optional<SagaEnd> awaitEnd(Duration timeout) {

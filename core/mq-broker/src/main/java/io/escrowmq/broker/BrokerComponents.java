@@ -4,6 +4,8 @@ import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.broker.forwarding.ForwardReceiver;
+import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.layouts.TopicLayouts;
@@ -25,6 +27,7 @@ import io.escrowmq.broker.runtime.CounterRates;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
+import io.escrowmq.broker.sagas.SagaRouter;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.streams.StreamComponents;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -44,6 +47,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,6 +71,7 @@ final class BrokerComponents {
   final StreamComponents streams;
   final LinkFeature links;
   final OutboxService outboxes;
+  final ShardForwarder forwarder;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
@@ -95,6 +100,7 @@ final class BrokerComponents {
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
     links = linkFactory.create(core, sending, reading, deviceSupport, random);
+    forwarder = forwarder();
     sagas = sagas();
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
@@ -109,6 +115,7 @@ final class BrokerComponents {
     features =
         List.of(
             sagas,
+            forwarder,
             core.admissionControl(),
             streams.engine,
             links,
@@ -181,6 +188,18 @@ final class BrokerComponents {
         new RelayRegistry(core.storage(), core.audit(), core.runtime().time()));
   }
 
+  private ShardForwarder forwarder() {
+    ForwardReceiver receiver =
+        new ForwardReceiver(
+            core.storage(),
+            core.runtime().peers(),
+            core.topicManager(),
+            sending.encoder,
+            core.audit(),
+            core.counters());
+    return new ShardForwarder(core.storage(), core.runtime(), receiver);
+  }
+
   private SagaEngine sagas() {
     SagaMessageEncoder sagaEncoder =
         new SagaMessageEncoder(
@@ -191,7 +210,9 @@ final class BrokerComponents {
         core.admissionControl(),
         sagaEncoder,
         core.audit(),
-        core.counters());
+        core.counters(),
+        new SagaRouter(core.runtime().peers(), core.runtime().time(), Optional::empty),
+        forwarder);
   }
 
   private Operations operations() {

@@ -90,7 +90,7 @@ public record BrokerCore(
     BrokerCounters counters = new BrokerCounters(time, storage.maintenance().stalls());
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = loadTopics(storage, runtime, writes, settings, table, audit);
-    var producers = producers(settings, storage, time, idGenerator, authority, topicManager);
+    var producers = producers(settings, storage, runtime, idGenerator, authority, topicManager);
     MembershipService.Registry registry = registry(settings, table, runtime, producers);
     var rescheduler = new DelayRescheduler(storage, runtime, DeliveryTimes.by(settings), table);
     ExternalCheckChannel checks = new ExternalCheckChannel(rules.external().get(), producers, time);
@@ -151,17 +151,17 @@ public record BrokerCore(
   private static ProducerGroups producers(
       BrokerSettings settings,
       Storage storage,
-      TimeSource time,
+      BrokerRuntime runtime,
       IdGenerator idGenerator,
       Authority authority,
       TopicManager topicManager) {
     return new ProducerGroups(
-        time,
+        runtime.time(),
         idGenerator,
         settings.transactions().checkBacksPerConnection(),
         authority,
         held -> SagaChecks.topicsOf(held.topic(), held.body(), held.systemFlag(), topicManager),
-        held -> SagaReplies.commandTopicOf(held, topicManager, storage.tables()));
+        held -> SagaReplies.commandTopicOf(held, topicManager, storage.tables(), runtime.peers()));
   }
 
   private static void onEvent(

@@ -262,6 +262,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     intakeManager.start();
   }
 
+  /** Starts exchanging messages with the other shards. Call once, after {@link #advertise}. */
+  public void startForwarding() {
+    components.forwarder.startPolling();
+  }
+
   /** Returns the services that device protocols need in addition to {@link BrokerServices}. */
   public DeviceServices devices() {
     return components.deviceSupport.servicesFor(this);

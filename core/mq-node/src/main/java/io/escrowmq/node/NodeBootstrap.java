@@ -118,6 +118,7 @@ final class NodeBootstrap {
               : startNamed(protocols, broker);
       if (routes.isPresent()) {
         StoredAddresses.write(storage, broker.identity());
+        broker.startForwarding();
       }
       broker.startIntakes();
       background.startLinks(settings.site(), broker, context.time());

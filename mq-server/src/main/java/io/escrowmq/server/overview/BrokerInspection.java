@@ -87,6 +87,7 @@ public final class BrokerInspection {
     losses.rewinds(statistics);
     long transactions = inspection.transactions(statistics);
     inspection.sagas(statistics);
+    ForwardInspection.run(statistics, nowMs, inspection);
     DelayInspection.run(statistics, inspection);
     List<StreamApplicationSnapshot> applications = StreamApplicationSnapshot.all(broker, nowMs);
     long streams = inspection.streams(applications);

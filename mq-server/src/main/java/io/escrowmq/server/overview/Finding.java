@@ -95,6 +95,8 @@ public record Finding(
     SAGA_STEP_SHARED(Severity.ACT),
     /** Saga starts and step replies have waited for more than 10 s. */
     SAGAS_STALLED(Severity.ACT),
+    /** Enqueued messages, saga starts or step replies wait for another shard. */
+    FORWARDS_STALLED(Severity.ACT),
     /**
      * Tasks of a stream application have stopped at an event that fails, and wait for an operator.
      */

@@ -31,6 +31,8 @@ public final class BrokerStatistics {
   public static final String SAGAS_PARKED = "sagas-parked";
   public static final String SAGAS_EVENTS_WAITING = "sagas-events-waiting";
   public static final String SAGAS_OLDEST_EVENT_MS = "sagas-oldest-event-ms";
+  public static final String FORWARD_WAITING_MESSAGES = "forward-waiting-messages";
+  public static final String FORWARD_OLDEST_MS = "forward-oldest-ms";
 
   public static final String LINK_SITES = "link-sites";
   public static final String LINK_SITES_CONNECTED = "link-sites-connected";

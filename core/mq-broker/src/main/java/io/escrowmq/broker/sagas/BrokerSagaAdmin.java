@@ -210,8 +210,9 @@ final class BrokerSagaAdmin implements SagaDesk {
 
   @Override
   public Optional<String> commandTopicOf(Message reply) {
-    return BrokerExceptions.translate(
-        () -> SagaReplies.commandTopicOf(reply, messageEncoder.topics(), storage.tables()));
+    return BrokerExceptions.translate(() ->
+        SagaReplies.commandTopicOf(
+            reply, messageEncoder.topics(), storage.tables(), runtime.peers()));
   }
 
   @Override

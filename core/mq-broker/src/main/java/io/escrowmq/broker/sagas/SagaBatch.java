@@ -1,6 +1,8 @@
 package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.forwarding.ForwardedMessage;
+import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -9,13 +11,13 @@ import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.saga.coordinator.SagaMessages;
 import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.saga.coordinator.SagaTime;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -63,6 +65,7 @@ final class SagaBatch implements PayloadStore {
   private final SagaCache cache;
   private final SagaMetrics metrics;
   private final List<Mutation> mutations = new ArrayList<>();
+  private final List<ForwardedMessage> forwards = new ArrayList<>();
   private final Map<String, LoadedSaga> sagas = new LinkedHashMap<>();
   private final Map<String, String> payloads = new HashMap<>();
   private final Map<SagaStatus, Long> counts = new EnumMap<>(SagaStatus.class);
@@ -160,6 +163,12 @@ final class SagaBatch implements PayloadStore {
     mutations.add(mutation);
   }
 
+  /** Passes a start or reply to another shard, if and only if the batch is written. */
+  void forward(ForwardedMessage event) {
+    forwards.add(event);
+    bytes += event.message().size();
+  }
+
   private void conflict(SagaEntry saga, String conflict) {
     add(
         audit.record(
@@ -212,14 +221,22 @@ final class SagaBatch implements PayloadStore {
    * Writes the batch and waits. The write is durable regardless of the store's setting, because a
    * service must not act on a command that a power failure could undo.
    */
-  void write() {
+  void write(ShardForwarder forwarder) {
     sagas.values().stream().filter(it -> it.changed).forEach(this::put);
     payloads.forEach((key, json) -> afterCommit.add(() -> cache.written(key, json)));
     SagaTables.Progress progress = new SagaTables.Progress(offset, counts, time.timerMs());
     add(SagaTables.put(progress));
-    WriteBatch batch = new WriteBatch(mutations, Optional.of(Durability.DURABLE));
     WriteReceipt receipt =
-        BrokerExceptions.await(admissionControl.track(() -> storage.write(batch)));
+        forwarder.write(
+            mutations,
+            forwards,
+            batch -> BrokerExceptions.await(admissionControl.track(() -> storage.write(batch))));
+    if (!receipt.applied()) {
+      throw new BrokerException(
+          ErrorCode.STORE_UNAVAILABLE,
+          "an earlier write of forwarded messages took effect late",
+          "The write will be retried.");
+    }
     clock.written(time.timerMs(), receipt.storeTimeMs());
     metrics.progress = progress;
     afterCommit.forEach(Runnable::run);

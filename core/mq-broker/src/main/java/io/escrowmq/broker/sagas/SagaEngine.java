@@ -1,6 +1,7 @@
 package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -62,6 +63,8 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   private final SagaMessageEncoder messageEncoder;
   private final StoredAuditLog audit;
   private final BrokerCounters counters;
+  private final SagaRouter router;
+  private final ShardForwarder forwarder;
   private final SagaTables tables;
   private final SagaCache cache;
   private final SagaClock clock;
@@ -96,13 +99,17 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
       BrokerAdmissionControl admissionControl,
       SagaMessageEncoder messageEncoder,
       StoredAuditLog audit,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      SagaRouter router,
+      ShardForwarder forwarder) {
     this.storage = storage;
     this.runtime = runtime;
     this.admissionControl = admissionControl;
     this.messageEncoder = messageEncoder;
     this.audit = audit;
     this.counters = counters;
+    this.router = router;
+    this.forwarder = forwarder;
     this.tables = new SagaTables(storage.tables());
     this.cache = new SagaCache(tables);
     this.clock = new SagaClock(runtime.time());
@@ -131,6 +138,10 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   public SagaDesk admin(OperatorDecisions.FourEyes fourEyes) {
     return new BrokerSagaAdmin(
         this, storage, runtime, admissionControl, messageEncoder, audit, fourEyes);
+  }
+
+  SagaRouter router() {
+    return router;
   }
 
   boolean isUsed() {
@@ -239,7 +250,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
               storage, admissionControl, messageEncoder, audit, counters, cache, metrics, clock);
       boolean filled = filling.test(batch);
       if (filled) {
-        batch.write();
+        batch.write(forwarder);
       }
       known = true;
       return filled;
@@ -302,13 +313,8 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
       long waitedMs =
           waiting.isEmpty() ? 0 : batch.time.wallMs() - waiting.getFirst().storeTimeMs();
       boolean fired = waitedMs >= 0 && fireTimers(batch, batch.time.timerMs() - waitedMs);
-      long next = from;
-      for (Message event : waiting) {
-        if (!batch.isFull()) {
-          processor.process(event);
-          batch.readUntil(++next);
-        }
-      }
+      long next = from + processor.process(waiting, router);
+      batch.readUntil(next);
       // Once all events are processed, fire the timers that are due now. The first call of
       // fireTimers is skipped while the wall clock is behind the store's time, because the age of
       // an event is then unknown.

@@ -10,7 +10,10 @@ import io.escrowmq.saga.coordinator.StartProperties;
 import io.escrowmq.saga.coordinator.StepAction;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +24,9 @@ import org.slf4j.LoggerFactory;
 final class SagaEventProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(SagaEventProcessor.class);
   private static final int MAX_LOGGED_EVENTS = 256;
+
+  /** Bounds the memory of parsed events, whose stored bodies may be compressed. */
+  private static final int MAX_PARSED_CHARS = 1 << 20;
 
   private final SagaBatch batch;
   private final String storeSecret;
@@ -58,23 +64,54 @@ final class SagaEventProcessor {
     });
   }
 
-  void process(Message message) {
-    SagaInputMessage input;
-    try {
-      input = SagaMessageParser.read(message.body(), message.systemFlag());
-    } catch (IllegalArgumentException e) {
-      skipEvent(message, String.valueOf(e.getMessage()));
-      return;
+  /** Processes or forwards events in order until the batch is full, and returns their number. */
+  int process(List<Message> events, SagaRouter router) {
+    List<SagaInputMessage> inputs = new ArrayList<>();
+    SagaRouter.Lookup lookup = router.lookup(inputs);
+    // Parse first, so that the lookup reads another shard once for all events.
+    List<Runnable> steps = new ArrayList<>();
+    long parsedChars = 0;
+    for (Message event : events) {
+      try {
+        SagaInputMessage input = SagaMessageParser.read(event.body(), event.systemFlag());
+        inputs.add(input);
+        steps.add(() -> process(event, input, lookup));
+        parsedChars += payloadChars(input);
+      } catch (IllegalArgumentException e) {
+        steps.add(() -> skipEvent(event, String.valueOf(e.getMessage())));
+      }
+      if (parsedChars >= MAX_PARSED_CHARS) {
+        break;
+      }
     }
+    int processed = 0;
+    while (processed < steps.size() && !batch.isFull()) {
+      steps.get(processed++).run();
+    }
+    return processed;
+  }
+
+  private static long payloadChars(SagaInputMessage input) {
+    return switch (input) {
+      case SagaInputMessage.Start start ->
+          start.input().length()
+              + start.commands().values().stream().mapToLong(String::length).sum();
+      case SagaInputMessage.Answer answer -> answer.text().length();
+    };
+  }
+
+  private void process(Message message, SagaInputMessage input, SagaRouter.Lookup lookup) {
     switch (input) {
-      case SagaInputMessage.Start start -> begin(message, start);
-      case SagaInputMessage.Answer answer ->
-          batch
-              .saga(answer.token().sagaId())
-              .filter(answer.token()::isOf)
-              .ifPresentOrElse(
-                  it -> reply(it, answer),
-                  () -> skipEvent(message, "its token matches no saga of this broker"));
+      case SagaInputMessage.Start start -> begin(message, start, lookup);
+      case SagaInputMessage.Answer answer -> {
+        Runnable skip = () -> skipEvent(message, "its token matches no saga");
+        Optional<SagaInstance> saga = batch.saga(answer.token().sagaId());
+        if (saga.isPresent()) {
+          saga.filter(answer.token()::isOf).ifPresentOrElse(it -> reply(it, answer), skip);
+        } else {
+          lookup.route(message, answer).ifPresentOrElse(batch::forward, skip);
+        }
+      }
     }
   }
 
@@ -86,7 +123,7 @@ final class SagaEventProcessor {
     batch.add(batch.stateMachine(saga).answer(answer));
   }
 
-  private void begin(Message message, SagaInputMessage.Start start) {
+  private void begin(Message message, SagaInputMessage.Start start, SagaRouter.Lookup lookup) {
     String id = SagaDigests.sagaId(storeSecret, start.saga(), start.key());
     // The saga's secret is deterministic, so that services recognize their steps if a restored
     // store processes the start message again.
@@ -95,11 +132,14 @@ final class SagaEventProcessor {
             storeSecret, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
     SagaStarter starter =
         new SagaStarter(start, StartProperties.of(message.propertiesText()), sagaSecret);
-    batch.add(
-        batch
-            .saga(id)
-            .map(it -> starter.startAgain(batch.stateMachine(it)))
-            .orElseGet(() -> starter.start(id, batch.time)));
+    Optional<SagaInstance> existing = batch.saga(id);
+    if (existing.isPresent()) {
+      batch.add(starter.startAgain(batch.stateMachine(existing.get())));
+    } else {
+      lookup
+          .route(message, start)
+          .ifPresentOrElse(batch::forward, () -> batch.add(starter.start(id, batch.time)));
+    }
   }
 
   private void skipEvent(Message message, String reason) {

@@ -1,7 +1,9 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
+import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Tables;
@@ -14,15 +16,20 @@ public final class SagaReplies {
 
   /** See {@code SagaDesk.commandTopicOf}. */
   public static Optional<String> commandTopicOf(
-      Message message, TopicManager topics, Tables tables) {
+      Message message, TopicManager topics, Tables tables, PeerShards peers) {
     if (!topics.isSagaTopic(message.topic())
         || !(SagaMessageParser.read(message.body(), message.systemFlag())
             instanceof SagaInputMessage.Answer reply)) {
       return Optional.empty();
     }
-    return new SagaTables(tables)
-        .saga(reply.token().sagaId())
-        .filter(reply.token()::isOf)
-        .map(reply.token()::commandTopic);
+    String id = reply.token().sagaId();
+    Optional<SagaInstance> saga = new SagaTables(tables).saga(id);
+    // The reply is forwarded to its saga, so the same permissions apply on every shard.
+    for (int shard = 0; saga.isEmpty() && shard < peers.count(); shard++) {
+      if (shard != peers.self()) {
+        saga = new SagaTables(peers.tables(shard)).saga(id);
+      }
+    }
+    return saga.filter(reply.token()::isOf).map(reply.token()::commandTopic);
   }
 }

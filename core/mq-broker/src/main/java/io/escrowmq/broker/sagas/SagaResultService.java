@@ -53,6 +53,7 @@ final class SagaResultService {
       admissionControl.checkOpen();
     } else if (engine.isUsed()) {
       engine.catchUp();
+      engine.router().awaitArrival(saga, key);
     }
     return tables.saga(id).map(this::reportOf);
   }

@@ -63,7 +63,12 @@ final class SagaTables implements PayloadStore {
 
   /** Returns the store's secret, from which saga ids and tokens are derived. */
   String secret() {
-    return HexFormat.of().formatHex(ServerSecret.derived(tables, "sagas").orElseThrow());
+    return findSecret().orElseThrow();
+  }
+
+  /** Returns the secret, which a shard lacks until it is first served. */
+  Optional<String> findSecret() {
+    return ServerSecret.derived(tables, "sagas").map(HexFormat.of()::formatHex);
   }
 
   Optional<SagaInstance> saga(String id) {

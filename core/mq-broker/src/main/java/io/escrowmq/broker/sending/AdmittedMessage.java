@@ -42,13 +42,7 @@ public record AdmittedMessage(
 
   /** Encodes the message and returns the append, or the hold if the message is delayed. */
   public MessageWrite toWrite() {
-    Message message = encode();
-    if (!isDelayed()) {
-      return new MessageWrite(message, new Mutation.Append(queue, message));
-    }
-    HoldId id = IdGenerator.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, 0);
-    return new MessageWrite(
-        message, new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
+    return MessageWrite.of(encode(), queue, uniqueKey, deliverAtMs);
   }
 
   /**
@@ -56,6 +50,17 @@ public record AdmittedMessage(
    * its own table rows to the same batch.
    */
   public record MessageWrite(Message message, Mutation mutation) {
+
+    /** Returns the append of an admitted message, or its hold if it has a delivery time. */
+    public static MessageWrite of(
+        Message message, QueueId queue, String uniqueKey, long deliverAtMs) {
+      if (deliverAtMs == DeliveryTimes.NOW) {
+        return new MessageWrite(message, new Mutation.Append(queue, message));
+      }
+      HoldId id = IdGenerator.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, 0);
+      return new MessageWrite(
+          message, new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
+    }
 
     /** Counts the message . Call this after the batch was applied. */
     public void onStored(BrokerCounters counters) {

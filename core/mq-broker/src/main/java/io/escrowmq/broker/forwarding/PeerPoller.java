@@ -1,0 +1,89 @@
+package io.escrowmq.broker.forwarding;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repeats a blocking task that reads another shard, with pauses that grow while the task finds no
+ * work. Thread-safe.
+ */
+final class PeerPoller {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerPoller.class);
+
+  private final String description;
+  private final BrokerRuntime runtime;
+  private final ExponentialBackoff pauses;
+  private final BooleanSupplier task;
+
+  /** The wake-ups that have not been handled. The task runs while the number is positive. */
+  private final AtomicInteger wakes = new AtomicInteger();
+
+  private volatile Registration timer = () -> {};
+  private volatile boolean closed;
+  private int idlePolls;
+  private boolean failing;
+
+  /**
+   * Creates a poller that starts with the first {@link #wake}.
+   *
+   * @param task returns whether it found work
+   */
+  PeerPoller(
+      String description, BrokerRuntime runtime, ExponentialBackoff pauses, BooleanSupplier task) {
+    this.description = description;
+    this.runtime = runtime;
+    this.pauses = pauses;
+    this.task = task;
+  }
+
+  /** Ends the current pause. Does not block. */
+  void wake() {
+    if (!closed && wakes.getAndIncrement() == 0) {
+      runtime.workers().execute(this::run);
+    }
+  }
+
+  private void run() {
+    int handled;
+    do {
+      handled = wakes.get();
+      timer.close();
+      idlePolls = poll() ? 0 : Math.min(idlePolls + 1, Long.SIZE);
+      if (closed) {
+        return;
+      }
+      Duration pause = pauses.delay(idlePolls + 1, runtime.time().nanos());
+      timer = runtime.scheduler().after(pause.toMillis(), this::wake);
+    } while (wakes.addAndGet(-handled) > 0);
+  }
+
+  private boolean poll() {
+    try {
+      boolean found = task.getAsBoolean();
+      if (failing) {
+        LOG.info("{} has resumed", description);
+      }
+      failing = false;
+      return found;
+    } catch (RuntimeException e) {
+      if (!failing && !closed) {
+        BrokerExceptions.logRetry(LOG, description, e);
+      }
+      failing = true;
+      return false;
+    }
+  }
+
+  void close() {
+    closed = true;
+    timer.close();
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Passes messages to other shards through the store, exactly once and in order. Start with {@link
+ * io.escrowmq.broker.forwarding.ShardForwarder}; the rows are in {@code
+ * docs/formats/forwarding.md}.
+ */
+@NullMarked
+package io.escrowmq.broker.forwarding;
+
+import org.jspecify.annotations.NullMarked;
