@@ -2,6 +2,7 @@ package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
@@ -124,6 +125,10 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
 
   public GroupChangeDispatcher changes() {
     return changes;
+  }
+
+  public ResizeGate resizeGate() {
+    return checks.resizeGate();
   }
 
   public QueueLocks locks() {

@@ -161,7 +161,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
                 registry.table().pauses().since(group),
                 registry.consumers().isActive(group),
                 waiting.getOrDefault(group, 0L),
-                calculator.queues(group, own, topics))));
+                calculator.queues(group, own, topics),
+                pulls.resizeGate().waitsOf(group))));
     return statuses;
   }
 

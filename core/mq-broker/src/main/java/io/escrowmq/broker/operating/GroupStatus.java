@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.layouts.ResizeWait;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Instant;
@@ -16,13 +17,15 @@ import java.util.TreeMap;
  *     not in the retry topic yet
  * @param queues in ascending order, all read queues of the topics in which the group has an offset,
  *     and the non-empty queues of its subscriptions and its retry topic
+ * @param resizeWaits the resized topics whose newer messages the group does not receive yet
  */
 public record GroupStatus(
     String group,
     Optional<Instant> pausedAt,
     boolean active,
     long waitingForRetry,
-    List<QueueStatus> queues) {
+    List<QueueStatus> queues,
+    List<ResizeWait> resizeWaits) {
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -38,9 +41,13 @@ public record GroupStatus(
     return waitingForRetry + queues.stream().mapToLong(QueueStatus::retrying).sum();
   }
 
-  /** Returns a copy with other queues. */
+  /** Returns a copy with other queues, and with the waits of their topics. */
   public GroupStatus withQueues(List<QueueStatus> others) {
-    return new GroupStatus(group, pausedAt, active, waitingForRetry, others);
+    List<ResizeWait> waits =
+        resizeWaits.stream()
+            .filter(wait -> others.stream().anyMatch(it -> it.queue().topic().equals(wait.topic())))
+            .toList();
+    return new GroupStatus(group, pausedAt, active, waitingForRetry, others, waits);
   }
 
   Map<QueueId, GroupProgress.Backlog> backlog() {

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.layouts.ResizeWait;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.server.overview.GroupLags;
@@ -188,6 +189,8 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
    *     application of this name; such a group cannot be reset or deleted
    * @param active whether the group has members or has requested messages recently
    * @param pausedAt the start of the group's pause; absent if the group is not paused
+   * @param resizeWaits the resized topics whose newer messages an ordered group does not receive
+   *     yet; absent if there are none
    * @param missingBrokers the brokers that did not respond, if the response combines several
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -204,6 +207,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
       boolean streamApplication,
       boolean active,
       @Nullable Instant pausedAt,
+      @Nullable List<ResizeWait> resizeWaits,
       @Nullable GroupSettingsView settings,
       @Nullable List<String> missingBrokers) {}
 
@@ -299,6 +303,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
         brokers.isStreamApplication(name),
         status.active(),
         status.pausedAt().orElse(null),
+        status.resizeWaits().isEmpty() ? null : status.resizeWaits(),
         directory().find(name).map(GroupSettingsView::of).orElse(null),
         null);
   }

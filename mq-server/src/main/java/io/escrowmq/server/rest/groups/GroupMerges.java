@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.groups;
 
+import io.escrowmq.broker.layouts.ResizeWait;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.rest.ApiException;
@@ -167,8 +168,19 @@ final class GroupMerges {
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null),
+          resizeWaits(parts),
           parts.getFirst().settings(),
           missing(responses));
+    }
+
+    /** Each broker reports the wait of the whole cluster. */
+    private static @Nullable List<ResizeWait> resizeWaits(List<GroupDetails> parts) {
+      Map<String, ResizeWait> byTopic = new TreeMap<>();
+      parts.stream()
+          .flatMap(it -> Stream.ofNullable(it.resizeWaits()))
+          .flatMap(List::stream)
+          .forEach(it -> byTopic.putIfAbsent(it.topic(), it));
+      return byTopic.isEmpty() ? null : List.copyOf(byTopic.values());
     }
   }
 

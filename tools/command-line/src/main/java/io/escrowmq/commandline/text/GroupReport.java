@@ -72,7 +72,20 @@ public final class GroupReport {
         .valueStream()
         .filter(it -> it.has("blockedBy"))
         .forEach(it -> printBlocker(name, it, out));
+    group.path("resizeWaits").forEach(it -> out.println(OwnCommand.in(resizeWait(it))));
     printMissingBrokers(group, out);
+  }
+
+  private static String resizeWait(JsonNode wait) {
+    String until =
+        switch (wait.path("reason").asString()) {
+          case "TRANSACTIONS" -> "the earlier transactions are decided; see './mq tx list'";
+          case "SHARD" ->
+              "the shards " + wait.path("shards") + " have applied the resize and can be read";
+          default -> "the group has finished " + wait.path("remaining") + " earlier messages";
+        };
+    return "Topic %s was resized. To keep each key's order, newer messages wait until %s."
+        .formatted(wait.path("topic").asString(), until);
   }
 
   public static String settings(JsonNode settings) {
