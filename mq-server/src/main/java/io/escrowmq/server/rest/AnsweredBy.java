@@ -25,7 +25,7 @@ public @interface AnsweredBy {
     THIS_SERVER,
     /** The receiving server, which combines the data of all brokers. */
     THIS_SERVER_FOR_ALL,
-    /** The broker that the request names. The name is required if there are several brokers. */
+    /** The broker that the request names. Without a name, {@link MergedBy} combines all brokers. */
     ONE_BROKER,
     /** Any broker, because all have the same data. */
     ANY_BROKER,

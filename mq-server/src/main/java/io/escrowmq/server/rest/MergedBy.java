@@ -14,6 +14,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface MergedBy {
-  /** The merge function's class, which must have a no-argument constructor. */
+  /** The merge function's class, which is a bean or has a no-argument constructor. */
   Class<? extends MergeFunction> value();
 }

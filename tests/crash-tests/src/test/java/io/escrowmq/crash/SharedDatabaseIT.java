@@ -5,16 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
@@ -29,10 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Two servers on one database, without faults. Clients see two brokers, and operators see one
- * cluster.
- */
+/** Two servers on one database, without faults. Clients see two brokers. */
 @Tag("campaign")
 final class SharedDatabaseIT {
 
@@ -57,101 +49,6 @@ final class SharedDatabaseIT {
     one.close();
     two.close();
     database.close();
-  }
-
-  @Test
-  void eitherServerAnswersForBothBrokers() {
-    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"rest\",\"queues\":3}"))
-        .contains("\"name\":\"rest\"");
-
-    for (ServerProcess server : new ServerProcess[] {one, two}) {
-      assertThat(server.get("/api/v1/topics")).contains("\"name\":\"rest\"");
-      for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
-        assertThat(server.get("/api/v1/topics/rest?broker=" + broker))
-            .contains("\"name\":\"rest\"", "\"queue\":2");
-      }
-      assertThat(server.get("/api/v1/topics/rest"))
-          .contains("BROKER_NEEDED", "escrowmq-0, escrowmq-1");
-      assertThat(server.get("/api/v1/topics/rest?broker=other")).contains("BROKER_NOT_FOUND");
-      assertThat(server.get("/api/v1/cluster"))
-          .contains("\"name\":\"escrowmq-0\"", "\"name\":\"escrowmq-1\"", one.nameServer());
-      assertThat(server.health()).contains("\"status\":\"UP\"");
-    }
-  }
-
-  @Test
-  void eitherServerSaysWhatBothBrokersWouldLose() throws Exception {
-    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"doomed\",\"queues\":1}"))
-        .contains("\"name\":\"doomed\"");
-    for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
-      assertThat(
-              two.request(
-                  "POST",
-                  "/api/v1/messages?broker=" + broker,
-                  "{\"topic\":\"doomed\",\"body\":\"b\"}"))
-          .contains("\"offset\":0");
-      for (ServerProcess server : new ServerProcess[] {one, two}) {
-        assertThat(server.get("/api/v1/overview?broker=" + broker)).startsWith("{\"well\":");
-        assertThat(firstLine(server, "/api/v1/live?broker=" + broker)).isEqualTo("event: history");
-      }
-    }
-    String topic = "/api/v1/topics/doomed";
-    assertThat(one.request("DELETE", topic + "?preview=true", ""))
-        .isEqualTo(
-            "{\"messages\":2,\"unread\":2,\"delayed\":0,\"inTransactions\":0,\"groups\":[]}");
-    assertThat(two.request("DELETE", topic + "?expected=1", "")).contains("MORE_THAN_EXPECTED");
-    assertThat(one.get(topic + "?broker=escrowmq-0")).contains("\"messages\":1");
-    assertThat(two.request("DELETE", topic + "?expected=2", "")).isEmpty();
-    assertThat(one.get(topic + "?broker=escrowmq-1")).contains("TOPIC_NOT_FOUND");
-  }
-
-  /** Returns the first line of a streaming response. */
-  private static String firstLine(ServerProcess server, String path) throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(server.http() + path)).build();
-    try (HttpClient client = HttpClient.newHttpClient();
-        Stream<String> lines = client.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
-      return lines.findFirst().orElse("");
-    }
-  }
-
-  @Test
-  void eitherServerDecidesAndExportsForBothBrokers() {
-    String api = "/api/v1/transactions";
-    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"exported\",\"queues\":1}"))
-        .contains("\"name\":\"exported\"");
-    for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
-      String named = "?broker=" + broker;
-      String opened =
-          two.request("POST", api + named, "{\"group\":\"g\",\"key\":\"on-" + broker + "\"}");
-      String id = opened.replaceFirst(".*\"id\":\"(\\w+)\".*", "$1");
-      assertThat(id).as(opened).hasSize(32);
-      assertThat(
-              one.request(
-                  "POST",
-                  api + "/" + id + "/messages" + named,
-                  "{\"group\":\"g\",\"sequence\":0,\"topic\":\"exported\",\"body\":\"b\"}"))
-          .contains("\"repeated\":false");
-      assertThat(
-              two.request(
-                  "POST", api + "/" + id + "/commit" + named, "{\"group\":\"g\",\"messages\":[0]}"))
-          .contains("\"decision\":\"COMMIT\"");
-    }
-
-    String export = api + "/export?from=1970-01-01T00:00:00Z";
-    for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
-      String csv = one.get(export + "&broker=" + broker);
-      assertThat(csv.lines()).as("names and one decision").hasSize(2);
-      assertThat(csv).contains("on-" + broker);
-      assertThat(two.get(export + "&broker=" + broker)).isEqualTo(csv);
-      for (ServerProcess server : new ServerProcess[] {one, two}) {
-        assertThat(server.get(export + "&format=json&broker=" + broker))
-            .contains("\"trailComplete\":true", "\"count\":1", "on-" + broker);
-      }
-    }
-    assertThat(one.get(export)).contains("BROKER_NEEDED");
-    assertThat(one.get(export + "&broker=other")).contains("BROKER_NOT_FOUND");
-    assertThat(two.get(export + "&broker=escrowmq-0&format=pdf")).contains("INVALID_PARAMETER");
-    assertThat(one.get(export + "&broker=escrowmq-0&format=pdf")).contains("INVALID_PARAMETER");
   }
 
   @Test

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A server in this process, on free ports, with the in-memory engine unless told otherwise. */
-final class RunningServer implements AutoCloseable {
+public final class RunningServer implements AutoCloseable {
 
   private final ConfigurableApplicationContext context;
   private final HttpClient client = HttpClient.newHttpClient();
@@ -31,7 +31,7 @@ final class RunningServer implements AutoCloseable {
     this.context = context;
   }
 
-  static RunningServer start(Path dataDir, String... more) {
+  public static RunningServer start(Path dataDir, String... more) {
     return new RunningServer(EscrowServer.application().run(arguments(dataDir, more)));
   }
 
@@ -60,23 +60,23 @@ final class RunningServer implements AutoCloseable {
     return (EscrowNode) context.getBean(NodeLifecycle.class).require();
   }
 
-  ConfigurableApplicationContext context() {
+  public ConfigurableApplicationContext context() {
     return context;
   }
 
-  String nameServer() {
+  public String nameServer() {
     var server = context.getBean(NodeLifecycle.class).require();
     return Objects.requireNonNull(
         context.getBean(ServerAddresses.class).of(server).get("nameServer"));
   }
 
-  String url() {
+  public String url() {
     var server = context.getBean(NodeLifecycle.class).require();
     return "http://" + context.getBean(ServerAddresses.class).of(server).get("http");
   }
 
   /** Every route of the REST API, for example {@code GET /api/v1/topics/{name}}, in order. */
-  SortedSet<String> routes() {
+  public SortedSet<String> routes() {
     SortedSet<String> routes = new TreeSet<>();
     context
         .getBeansOfType(RequestMappingInfoHandlerMapping.class)

@@ -53,7 +53,10 @@ final class ManualSender {
       writes.add(write);
       // Stop at the first refused message. A refusal by admission fails the future immediately, so
       // no later message can overtake the refused one.
-      if (write.isCompletedExceptionally()) {
+      // An outdated layout refuses all new messages, but later ones may be repetitions.
+      if (write.isCompletedExceptionally()
+          && !(write.exceptionNow() instanceof BrokerException e
+              && e.code() == ErrorCode.STALE_LAYOUT)) {
         break;
       }
     }

@@ -107,7 +107,14 @@ public final class BrokerHttpClient {
       throw new ApiException(
           HttpStatus.BAD_GATEWAY,
           "NOT_SERVING",
-          "Server " + server.name() + " at " + server.http() + " did not respond: " + e,
+          "Broker "
+              + broker
+              + " on server "
+              + server.name()
+              + " at "
+              + server.http()
+              + " did not respond: "
+              + e,
           "Retry in a few seconds: if the server is down, another server takes over its"
               + " brokers.");
     } catch (InterruptedException e) {

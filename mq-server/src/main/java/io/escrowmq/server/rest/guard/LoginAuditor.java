@@ -1,9 +1,8 @@
 package io.escrowmq.server.rest.guard;
 
 import io.escrowmq.broker.audit.AccessAuditor;
-import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.server.rest.forwarding.ServerAuditRelay;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Role;
@@ -15,8 +14,8 @@ import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
 /**
- * Writes log-ins at the REST API to the audit log of this server's first broker. Failures have a
- * limit of their own, so that they cannot displace the records of successful log-ins. Thread-safe.
+ * Writes log-ins at the REST API to the audit log. Failures have a limit of their own, so that they
+ * cannot displace the records of successful log-ins. Thread-safe.
  */
 @Component
 final class LoginAuditor {
@@ -24,13 +23,13 @@ final class LoginAuditor {
   private static final int MAX_CALLERS_PER_HOUR = 10_000;
   private static final int MAX_FAILURES_PER_HOUR = 100;
 
-  private final NodeLifecycle lifecycle;
+  private final ServerAuditRelay relay;
   private final AccessAuditor sessions;
   private final AccessAuditor requests;
   private final AccessAuditor failures;
 
-  LoginAuditor(NodeLifecycle lifecycle, TimeSource time) {
-    this.lifecycle = lifecycle;
+  LoginAuditor(ServerAuditRelay relay, TimeSource time) {
+    this.relay = relay;
     this.sessions =
         new AccessAuditor("login.session", Duration.ofMinutes(1), MAX_SESSIONS_PER_MINUTE, time);
     this.requests =
@@ -74,15 +73,6 @@ final class LoginAuditor {
 
   private void record(
       AccessAuditor auditor, String user, HttpServletRequest request, Map<String, ?> details) {
-    auditor.record(
-        this::auditLog, Author.of(user, "rest@" + request.getRemoteAddr()), user, details);
-  }
-
-  private AuditLog auditLog() {
-    return NodeLifecycle.brokers(lifecycle.require()).stream()
-        .findFirst()
-        .orElseThrow(() -> new IllegalStateException("this server has no broker"))
-        .operations()
-        .auditLog();
+    auditor.record(relay::log, Author.of(user, "rest@" + request.getRemoteAddr()), user, details);
   }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -108,11 +109,15 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
   BulkSent send(@PathVariable String name, @RequestBody BulkSend input) {
     List<@Nullable BulkMessage> messages = Objects.requireNonNullElse(input.messages(), List.of());
     List<SendKey> keys = sendKeys(input, messages.size());
-    TopicConfig _ = brokers.topic(name);
+    // A broker that the topic has left still recognizes repeated messages.
+    if (!LayoutParameter.isPresent(brokers) || messages.isEmpty()) {
+      TopicConfig _ = brokers.topic(name);
+    }
+    UnaryOperator<SendRequest> placement = LayoutParameter.placement(brokers, name);
     List<SendRequest> requests = new ArrayList<>();
     BulkFailure invalid = null;
     try {
-      messages.forEach(message -> requests.add(request(name, message)));
+      messages.forEach(message -> requests.add(placement.apply(request(name, message))));
     } catch (BrokerException e) {
       invalid = BulkFailure.of(e);
     } catch (HttpProblemException e) {

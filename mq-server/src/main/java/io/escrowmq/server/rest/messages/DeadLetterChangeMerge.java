@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.messages.DeadLetterChangeRequest.Position;
@@ -33,6 +34,7 @@ final class DeadLetterChangeMerge implements MergeFunction {
     }
     Map<String, BrokerResponse> previews =
         request.withBody(body.forBroker(true, null, null)).sendToAll(Map.of());
+    BrokerResponses _ = new BrokerResponses(previews).requireAll();
     BrokerResponse first = previews.values().iterator().next();
     previews.values().removeIf(DeadLetterListMerges::lacksGroup);
     if (previews.isEmpty() || !previews.values().stream().allMatch(BrokerResponse::ok)) {

@@ -88,7 +88,11 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
     TopicConfig _ = brokers.topic(topic);
     PlainMessage message = caller.traceHeaders().applyTo(message(topic, input));
     SendReceipt receipt =
-        BrokerExceptions.await(brokers.current().sending().sendByHand(request(message)));
+        BrokerExceptions.await(
+            brokers
+                .current()
+                .sending()
+                .sendByHand(LayoutParameter.placement(brokers, topic).apply(request(message))));
     boolean visible = receipt.recallHandle().isEmpty();
     return new Sent(
         topic,

@@ -3,7 +3,6 @@ package io.escrowmq.server.rest.messages;
 import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.node.ClusterServer;
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.MergeFunction;
@@ -12,38 +11,91 @@ import io.escrowmq.server.rest.messages.BulkSendController.BulkFailure;
 import io.escrowmq.server.rest.messages.BulkSendController.BulkMessage;
 import io.escrowmq.server.rest.messages.BulkSendController.BulkSend;
 import io.escrowmq.server.rest.messages.BulkSendController.BulkSent;
-import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
-import io.escrowmq.spi.protocol.http.Statuses;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
-import org.springframework.web.util.UriTemplate;
 
 /**
  * Chooses the brokers for sends that name none. A key goes to the broker that the clients choose
  * for that ordering key.
  */
 final class SendRouting {
+  /** The refusals of a send that races with a resize. They store nothing. */
+  private static final Set<String> RESIZE_CODES =
+      Set.of(ErrorCode.STALE_LAYOUT.name(), ErrorCode.OVERLOADED.name());
+
+  /** With the back-off, a send waits about three seconds for a resize. */
+  private static final int MAX_ATTEMPTS = 12;
+
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(10, 500);
+
   private SendRouting() {}
+
+  /** A topic with the layout of its queues; without a version until the catalog stores it. */
+  private record RoutedTopic(
+      Optional<TopicConfig> config, TopicLayout layout, ClusterServer cluster) {
+    static RoutedTopic of(BrokerResolver brokers, String topic) {
+      ClusterServer cluster = (ClusterServer) brokers.lifecycle().require();
+      List<Routes.Route> routes = topic.isBlank() ? List.of() : cluster.routes().of(topic);
+      List<Integer> queues =
+          cluster.brokers().stream()
+              .map(name ->
+                  routes.stream()
+                      .filter(it -> it.broker().name().equals(name))
+                      .mapToInt(it -> it.topic().writeQueues())
+                      .sum())
+              .toList();
+      return new RoutedTopic(
+          routes.stream().findFirst().map(Routes.Route::topic),
+          cluster
+              .routes()
+              .layout(topic)
+              .orElse(new TopicLayout(TopicLayout.NO_VERSION, queues, List.of())),
+          cluster);
+    }
+
+    Optional<String> keyOf(String properties) {
+      return config.flatMap(it -> QueueSelector.partitionKey(it, properties));
+    }
+
+    String brokerOf(TopicLayout by, String key) {
+      return cluster.brokerOf(by.queueOf(key).shard());
+    }
+  }
+
+  private static boolean awaitResize(String code, int attempt, TimeSource time) {
+    return RESIZE_CODES.contains(code) && attempt < MAX_ATTEMPTS && BACKOFF.sleep(attempt, time);
+  }
 
   /** Forwards one message. */
   @Component
   static final class Single implements MergeFunction {
     private final BrokerResolver brokers;
+    private final TimeSource time;
 
-    Single(BrokerResolver brokers) {
+    Single(BrokerResolver brokers, TimeSource time) {
       this.brokers = brokers;
+      this.time = time;
     }
 
     @Override
@@ -53,68 +105,153 @@ final class SendRouting {
               MessageBodyAdvice.normalize(
                   request.body().duplicate(), brokers.request().getContentType()),
               SendController.ManualSendRequest.class);
-      String topic = Objects.requireNonNullElse(message.topic(), "");
-      return request.send(
-          brokerOf(
-                  routes(brokers, topic),
-                  keyProperties(message.keys(), null, message.properties()),
-                  topic)
-              .orElse(request.brokers().getFirst()));
+      String name = Objects.requireNonNullElse(message.topic(), "");
+      for (int attempt = 1; ; attempt++) {
+        RoutedTopic topic = RoutedTopic.of(brokers, name);
+        Optional<String> key =
+            topic.keyOf(keyProperties(message.keys(), null, message.properties()));
+        BrokerResponse response =
+            request.send(
+                topic.brokerOf(topic.layout(), key.orElse(name)),
+                key.isPresent() ? LayoutParameter.of(topic.layout()) : Map.of());
+        if (response.ok() || !awaitResize(response.text("code"), attempt, time)) {
+          return response;
+        }
+      }
     }
   }
 
   /**
    * Divides many messages among the brokers. Each message keeps its number, so a repeated request
-   * stores nothing twice.
+   * stores nothing twice. Messages without a key of their own are placed by the idempotency key.
    */
   @Component
   static final class Bulk implements MergeFunction {
-    private static final UriTemplate PATH = new UriTemplate("/api/v1/topics/{name}/messages");
+    /** Stands for the broker of a message that is already stored. */
+    private static final String STORED = "";
 
     private final BrokerResolver brokers;
+    private final TimeSource time;
 
-    Bulk(BrokerResolver brokers) {
+    Bulk(BrokerResolver brokers, TimeSource time) {
       this.brokers = brokers;
+      this.time = time;
     }
 
     @Override
     public BrokerResponse merge(ScatterGather request) {
-      List<Routes.Route> routes =
-          routes(brokers, PATH.match(brokers.request().getServletPath()).getOrDefault("name", ""));
       BulkSend input = request.body(BulkSend.class);
       List<@Nullable BulkMessage> messages =
           Objects.requireNonNullElse(input.messages(), List.of());
-      String runKey = Objects.requireNonNullElse(input.idempotencyKey(), "");
-      String keyless = brokerOf(routes, "", runKey).orElse(request.brokers().getFirst());
-      List<String> targets =
-          messages.stream()
-              .map(it ->
-                  it == null
-                      ? keyless
-                      : brokerOf(
-                              routes,
-                              keyProperties(it.keys(), it.orderingKey(), it.properties()),
-                              runKey)
-                          .orElse(keyless))
-              .toList();
-      if (targets.stream().distinct().count() <= 1) {
-        return request.send(targets.isEmpty() ? keyless : targets.getFirst());
-      }
-      List<SendKey> keys = translate(() -> BulkSendController.sendKeys(input, messages.size()));
-      return sendParts(
-          targets,
-          (broker, indexes) ->
-              request
-                  .withBody(
-                      new BulkSend(
-                          runKey,
-                          null,
-                          indexes.stream().<@Nullable BulkMessage>map(messages::get).toList(),
-                          indexes.stream()
-                              .<@Nullable Integer>map(it -> keys.get(it).number())
-                              .toList()))
-                  .send(broker));
+      BulkParts parts =
+          new BulkParts(request, messages, BulkSendController.sendKeys(input, messages.size()));
+      BulkSent sent = new BulkSent(0, 0, 0, null);
+      int attempt = 0;
+      do {
+        RoutedTopic topic = RoutedTopic.of(brokers, brokers.nameInPath());
+        if (messages.isEmpty()) {
+          return request.send(topic.brokerOf(topic.layout(), ""));
+        }
+        sent = sendRest(topic, parts, sent);
+      } while (sent.failure() != null && awaitResize(sent.failure().code(), ++attempt, time));
+      return BrokerResponse.merged(sent, List.of());
     }
+
+    private static BulkSent sendRest(RoutedTopic topic, BulkParts parts, BulkSent before) {
+      List<String> targets = new ArrayList<>(parts.targets(topic, topic.layout()));
+      Collections.fill(targets.subList(0, before.stored()), STORED);
+      for (TopicLayout earlier : topic.layout().earlier()) {
+        List<String> former = parts.targets(topic, earlier);
+        for (String broker : Set.copyOf(former)) {
+          List<Integer> moved =
+              IntStream.range(0, targets.size())
+                  .filter(it ->
+                      former.get(it).equals(broker)
+                          && !List.of(STORED, broker).contains(targets.get(it)))
+                  .boxed()
+                  .toList();
+          Optional<BulkFailure> failure =
+              findFirstSends(
+                  moved, it -> parts.send(broker, earlier, it), it -> targets.set(it, STORED));
+          if (failure.isPresent()) {
+            return new BulkSent(
+                before.stored(),
+                before.repeated(),
+                targets.size() - before.stored(),
+                failure.get());
+          }
+        }
+      }
+      return sendParts(
+              targets,
+              (broker, indexes) ->
+                  broker.equals(STORED)
+                      ? BrokerResponse.merged(
+                          new BulkSent(
+                              indexes.size(),
+                              indexes.size() - before.stored() + before.repeated(),
+                              0,
+                              null),
+                          List.of())
+                      : parts.send(broker, topic.layout(), indexes))
+          .orThrow()
+          .read(BulkSent.class);
+    }
+  }
+
+  /** The messages of a bulk send, of which any selection can be forwarded. */
+  private record BulkParts(
+      ScatterGather request, List<@Nullable BulkMessage> messages, List<SendKey> keys) {
+    List<String> targets(RoutedTopic topic, TopicLayout layout) {
+      return messages.stream()
+          .map(it -> it == null ? "" : keyProperties(it.keys(), it.orderingKey(), it.properties()))
+          .map(it -> topic.brokerOf(layout, topic.keyOf(it).orElse(keys.getFirst().text())))
+          .toList();
+    }
+
+    BrokerResponse send(String broker, TopicLayout layout, List<Integer> indexes) {
+      ScatterGather part =
+          indexes.size() == messages.size()
+              ? request
+              : request.withBody(
+                  new BulkSend(
+                      keys.getFirst().text(),
+                      null,
+                      indexes.stream().<@Nullable BulkMessage>map(messages::get).toList(),
+                      indexes.stream()
+                          .<@Nullable Integer>map(it -> keys.get(it).number())
+                          .toList()));
+      return part.send(broker, LayoutParameter.of(layout));
+    }
+  }
+
+  /**
+   * Offers messages to their broker of an earlier layout, which confirms those that it has and
+   * refuses the others. Returns a failure if the broker cannot tell.
+   */
+  static Optional<BulkFailure> findFirstSends(
+      List<Integer> indexes,
+      Function<List<Integer>, BrokerResponse> sender,
+      Consumer<Integer> found) {
+    List<Integer> rest = indexes;
+    while (!rest.isEmpty()) {
+      BulkSent result = sender.apply(rest).orThrow().read(BulkSent.class);
+      rest.subList(0, result.stored()).forEach(found);
+      rest = rest.subList(result.stored(), rest.size());
+      BulkFailure failure = result.failure();
+      if (failure == null) {
+        continue; // a quota may have ended the request early
+      }
+      if (failure.status() == HttpStatus.BAD_REQUEST.value()) {
+        break; // the current broker stops at this message too
+      }
+      if (!failure.code().equals(ErrorCode.STALE_LAYOUT.name())) {
+        return Optional.of(failure);
+      }
+      // Confirmed messages behind a refused one are reported as uncertain.
+      rest = rest.subList(1, Math.max(1, result.uncertain()));
+    }
+    return Optional.empty();
   }
 
   /**
@@ -169,25 +306,6 @@ final class SendRouting {
             response.text("hint")));
   }
 
-  private static List<Routes.Route> routes(BrokerResolver brokers, String topic) {
-    return brokers.lifecycle().require() instanceof ClusterServer cluster && !topic.isEmpty()
-        ? translate(() -> cluster.routes().of(topic))
-        : List.of();
-  }
-
-  /** A merge function runs outside the controllers, whose advice translates a broker's errors. */
-  private static <T> T translate(Supplier<T> call) {
-    try {
-      return call.get();
-    } catch (BrokerException e) {
-      throw new ApiException(
-          HttpStatus.valueOf(Statuses.of(e.code())),
-          e.code().name(),
-          String.valueOf(e.getMessage()),
-          e.remedy());
-    }
-  }
-
   /** Returns the properties that can choose a queue. The broker validates the values. */
   private static String keyProperties(
       @Nullable List<? extends @Nullable String> keys,
@@ -205,26 +323,5 @@ final class SendRouting {
     return value == null || value.isEmpty()
         ? ""
         : name + MessageProperties.NAME_END + value + MessageProperties.VALUE_END;
-  }
-
-  /**
-   * Returns the broker with the key's queue among all write queues; empty if the topic has none.
-   */
-  static Optional<String> brokerOf(
-      List<Routes.Route> routes, String properties, String defaultKey) {
-    int queues = routes.stream().mapToInt(it -> it.topic().writeQueues()).sum();
-    String key =
-        routes.stream()
-            .findFirst()
-            .flatMap(it -> QueueSelector.partitionKey(it.topic(), properties))
-            .orElse(defaultKey);
-    int index = Math.abs(key.hashCode() % Math.max(1, queues));
-    for (Routes.Route route : routes) {
-      index -= route.topic().writeQueues();
-      if (index < 0) {
-        return Optional.of(route.broker().name());
-      }
-    }
-    return Optional.empty();
   }
 }

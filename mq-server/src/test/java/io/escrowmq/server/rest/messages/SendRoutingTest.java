@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.messages.BulkSendController.BulkSent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,5 +39,24 @@ final class SendRoutingTest {
     assertThat(result)
         .isEqualTo(
             new BulkSent(1, 1, 2, new BulkSendController.BulkFailure(502, "down", "down", "down")));
+  }
+
+  @Test
+  void aFormerBrokerConfirmsMessagesBehindAGap() {
+    List<Integer> found = new ArrayList<>();
+    var stale = new BulkSendController.BulkFailure(503, "STALE_LAYOUT", "", "");
+    Map<List<Integer>, BulkSent> results =
+        Map.of(
+            List.of(0, 2, 4, 6),
+            new BulkSent(1, 1, 2, stale),
+            List.of(4),
+            new BulkSent(1, 1, 0, null));
+    assertThat(
+            SendRouting.findFirstSends(
+                List.of(0, 2, 4, 6),
+                it -> BrokerResponse.merged(results.get(it), List.of()),
+                found::add))
+        .isEmpty();
+    assertThat(found).containsExactly(0, 4);
   }
 }

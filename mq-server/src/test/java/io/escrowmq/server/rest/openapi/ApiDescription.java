@@ -139,7 +139,8 @@ final class ApiDescription {
         "in",
         "query",
         "description",
-        "The broker to address, if several servers share a store.",
+        "Limits the request to one broker of a cluster. Without it, entries have the member broker,"
+            + " and an incomplete response has the list missingBrokers.",
         "schema",
         ordered("type", "string"));
   }
