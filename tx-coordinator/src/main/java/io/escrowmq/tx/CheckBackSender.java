@@ -20,6 +20,7 @@ import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.CheckChannel.CheckSendResult;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
+import io.escrowmq.tx.requests.RecentHandleCache;
 import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.ArrayList;

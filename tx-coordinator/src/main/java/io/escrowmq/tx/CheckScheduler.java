@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.moves.MovedTransactionCleaner;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
@@ -73,6 +74,7 @@ final class CheckScheduler implements AutoCloseable {
   private final GroupCheckRateLimiters rateLimiters;
   private final CheckBackSender sender;
   private final CommitMarkerCleaner commitMarkerCleaner;
+  private final MovedTransactionCleaner movedCleaner;
   private final Supplier<CompletableFuture<?>> resumeReleases;
   private final Thread thread = Thread.ofPlatform().name("tx-checks").unstarted(this::loop);
   private final Sweep sweep = new Sweep();
@@ -116,6 +118,7 @@ final class CheckScheduler implements AutoCloseable {
             onAttributesChanged,
             decider);
     this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
+    this.movedCleaner = new MovedTransactionCleaner(storage);
   }
 
   /**
@@ -219,9 +222,16 @@ final class CheckScheduler implements AutoCloseable {
     boolean frontDone = advanceFront(nowMs);
     boolean sweepDone = sweep(nowMs);
     CompletableFuture<Boolean> cleanedUp = commitMarkerCleaner.cleanUp(nowMs);
+    CompletableFuture<?> movesCleanedUp =
+        movedCleaner
+            .cleanUp(nowMs)
+            .exceptionally(error -> {
+              events.checkError("Rows of moved transactions could not be removed", error);
+              return null;
+            });
     boolean busy = !scheduleDone || !frontDone || !sweepDone || unfinished();
     CompletableFuture<Void> settled =
-        CompletableFuture.allOf(sender.takeRunning(), cleanedUp, released);
+        CompletableFuture.allOf(sender.takeRunning(), cleanedUp, movesCleanedUp, released);
     if (!frontDone && !sender.isFull()) {
       return new RunResult(settled, FRONT_PAUSE_MS);
     }
@@ -239,6 +249,7 @@ final class CheckScheduler implements AutoCloseable {
   private boolean unfinished() {
     return rateLimiters.anyBacklog()
         || commitMarkerCleaner.unfinished()
+        || movedCleaner.unfinished()
         || sender.correction().unfinished();
   }
 

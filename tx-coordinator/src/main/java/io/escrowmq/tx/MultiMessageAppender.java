@@ -13,9 +13,11 @@ import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.MultiMessageRows.Register;
+import io.escrowmq.tx.moves.MovedTransactionRows;
 import io.escrowmq.tx.requests.BodyFingerprint;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.RecentHandleCache;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -99,11 +102,21 @@ final class MultiMessageAppender {
     return cached;
   }
 
+  /** Opens a transaction that has moved here from another shard. */
+  CompletionStage<Opened> adopt(OpenRequest request, TxHandle handle) {
+    return open(request, handle, effects::adopted);
+  }
+
   CompletionStage<Opened> open(OpenRequest request, TxHandle handle) {
+    return open(request, handle, effects::held);
+  }
+
+  private CompletionStage<Opened> open(
+      OpenRequest request, TxHandle handle, Consumer<TransactionStateMachine.Held> onHeld) {
     long nowMs = effects.time().nowMs();
     HalfMessage half = anchorOf(request, nowMs);
     TransactionStateMachine.Held held = holdAnchor(half, handle, nowMs);
-    return writeAnchor(half, held, held.batch());
+    return writeAnchor(half, held, held.batch(), onHeld);
   }
 
   /**
@@ -157,7 +170,11 @@ final class MultiMessageAppender {
         holdAnchor(half, transactionOf(additions), attempt.startMs());
     WriteBatch first = batchOf(attempt);
     CompletionStage<Opened> anchor =
-        writeAnchor(half, held, new WriteBatch(held.batch().mutations(), Optional.empty(), true));
+        writeAnchor(
+            half,
+            held,
+            new WriteBatch(held.batch().mutations(), Optional.empty(), true),
+            effects::held);
     return storage
         .write(first)
         .whenComplete((_, failure) ->
@@ -192,12 +209,15 @@ final class MultiMessageAppender {
   }
 
   private CompletionStage<Opened> writeAnchor(
-      HalfMessage half, TransactionStateMachine.Held held, WriteBatch batch) {
+      HalfMessage half,
+      TransactionStateMachine.Held held,
+      WriteBatch batch,
+      Consumer<TransactionStateMachine.Held> onHeld) {
     return Receipts.follow(
             storage.write(batch),
             receipt -> {
               if (receipt.outcome(0).result() == Outcome.Result.APPLIED) {
-                effects.held(held);
+                onHeld.accept(held);
               }
               return receipt.outcome(0);
             })
@@ -212,7 +232,12 @@ final class MultiMessageAppender {
           CompletableFuture.completedFuture(new Opened(held.txHandle().toString(), false));
       case ALREADY_HELD -> loop.read(() -> found(half, held.txHandle()));
       case ALREADY_RELEASED -> throw MultiMessageErrors.decided(key, Decision.COMMIT);
-      case ALREADY_DISCARDED -> throw MultiMessageErrors.decided(key, Decision.ROLLBACK);
+      case ALREADY_DISCARDED ->
+          loop.read(() ->
+              new MovedTransactionRows(storage)
+                  .find(held.txHandle().holdId())
+                  .map(move -> new Opened(move.transactionId(), true))
+                  .orElseThrow(() -> MultiMessageErrors.decided(key, Decision.ROLLBACK)));
       case NOT_APPLIED, PRECONDITION_FAILED, UNKNOWN ->
           throw new IllegalStateException(
               "the store returned the unexpected outcome " + outcome + " for a hold");

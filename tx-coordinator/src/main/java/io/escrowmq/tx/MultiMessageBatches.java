@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.tx.audit.AuditTrail;
+import io.escrowmq.tx.moves.MovedTransactionRows;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
@@ -240,6 +241,9 @@ final class MultiMessageBatches {
         isCommit(request)
             ? new Mutation.Release(transaction.holdId())
             : new Mutation.Discard(transaction.holdId()));
+    if (!isCommit(request)) {
+      batch.add(MovedTransactionRows.delete(transaction.holdId()));
+    }
     batch.add(audit(request, anchor, register, nowMs));
     return new DecisionBatch(
         new WriteBatch(batch, Optional.empty(), !request.awaited()),

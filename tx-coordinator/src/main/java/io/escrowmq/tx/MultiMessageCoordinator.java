@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -221,6 +222,10 @@ public final class MultiMessageCoordinator {
   /** See {@link JointServices#undecidedKeys}. */
   public CompletionStage<JointServices.KeyPage> undecidedKeys(JointServices.KeyQuery query) {
     return loop.read(() -> keyScanner.scan(query));
+  }
+
+  public TransactionMoves moves() {
+    return new MultiMessageMover(storage, batches.handleGenerator(), effects, loop, appender);
   }
 
   public OrderingWaits orderingWaits() {

@@ -23,6 +23,7 @@ import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
+import io.escrowmq.tx.requests.RecentHandleCache;
 import io.escrowmq.tx.requests.TransactionEvent;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;

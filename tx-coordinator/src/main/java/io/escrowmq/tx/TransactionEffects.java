@@ -36,10 +36,19 @@ final class TransactionEffects {
   }
 
   void held(TransactionStateMachine.Held held) {
+    adopted(held);
+    events.prepared();
+  }
+
+  /** Like {@link #held}, for a transaction that its first shard has counted already. */
+  void adopted(TransactionStateMachine.Held held) {
     HoldAttributes attributes = held.open().attributes();
     schedule.opened(attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
-    events.prepared();
     events.spans().held(held);
+  }
+
+  void moved(TxHandle handle, HoldAttributes attributes) {
+    schedule.decided(attributes.producerGroup(), handle, attributes.firstCheckAtMs());
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {

@@ -97,11 +97,13 @@ final class TransactionEntryFactory {
       case HELD, UNKNOWN -> Optional.empty();
       case RELEASED -> Optional.of(withDecisionOnly(txHandle, Decision.COMMIT, status));
       case DISCARDED ->
-          Optional.of(
-              withDecisionOnly(
-                  txHandle,
-                  new TransactionStateReader(storage).decisionOfDiscarded(txHandle),
-                  status));
+          new TransactionStateReader(storage).hasMoved(txHandle)
+              ? Optional.empty()
+              : Optional.of(
+                  withDecisionOnly(
+                      txHandle,
+                      new TransactionStateReader(storage).decisionOfDiscarded(txHandle),
+                      status));
     };
   }
 

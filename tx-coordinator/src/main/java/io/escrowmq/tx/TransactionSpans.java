@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.RecentHandleCache;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.List;
 import java.util.Optional;

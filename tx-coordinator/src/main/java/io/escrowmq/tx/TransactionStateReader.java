@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.tx.moves.MovedTransactionRows;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.Optional;
 
@@ -39,7 +40,9 @@ final class TransactionStateReader {
           return new TransactionState.Decided(Decision.COMMIT);
         }
         case DISCARDED -> {
-          return new TransactionState.Decided(decisionOfDiscarded(txHandle));
+          return hasMoved(txHandle)
+              ? new TransactionState.NotFound()
+              : new TransactionState.Decided(decisionOfDiscarded(txHandle));
         }
         case UNKNOWN -> {
           return new TransactionState.NotFound();
@@ -51,6 +54,11 @@ final class TransactionStateReader {
     }
     throw new IllegalStateException(
         "the store reports " + txHandle + " as held but does not return it: verify the store");
+  }
+
+  /** Whether a discarded hold is the anchor of a transaction that another shard has taken over. */
+  boolean hasMoved(TxHandle txHandle) {
+    return new MovedTransactionRows(storage).find(txHandle.holdId()).isPresent();
   }
 
   static TransactionState ofHeld(HoldEntry entry) {

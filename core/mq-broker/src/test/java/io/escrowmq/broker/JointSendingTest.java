@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -10,6 +11,8 @@ import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.JointServices.Ended;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import java.time.Duration;
@@ -71,6 +74,38 @@ final class JointSendingTest {
     assertThat(fixture.messages("credits", 0)).isEmpty();
     fixture.pass(Duration.ofSeconds(61));
     assertThat(fixture.bodies("credits", 0)).containsExactly("later");
+  }
+
+  @Test
+  void anEmptyTransactionMovesOnceAndKeepsItsId() {
+    String id = open("k");
+    TransactionMoves.Move move = get(joint().moves().move(id, "producers", 2)).move().orElseThrow();
+    fixture.restart();
+
+    assertThat(get(joint().moves().move(id, "producers", 1)).move()).contains(move);
+    assertThat(open("k")).isEqualTo(id);
+    assertThatThrownBy(() -> end(id, Decision.ROLLBACK)).hasMessageContaining("does not exist");
+    assertThat(fixture.broker.operations().transactionAdmin().find(id)).isEmpty();
+    try (BrokerFixture other = BrokerFixture.withDefaults()) {
+      JointServices target = other.broker.sending().multiMessageTransactions();
+      assertThat(get(target.moves().adopt(move)).decision()).isEmpty();
+      assertThat(get(target.view(id, "producers")).state()).isEqualTo("OPEN");
+      assertThat(get(target.moves().move(id, "producers", 0)).move()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTransactionWithAMessageOrADecisionDoesNotMove() {
+    String id = open("k");
+    add(id, 0, Requests.to("credits").body("held"));
+    assertThat(get(joint().moves().move(id, "producers", 1)).move()).isEmpty();
+
+    end(id, Decision.ROLLBACK);
+
+    assertThat(get(joint().moves().move(id, "producers", 1)))
+        .isEqualTo(
+            new TransactionMoves.Location(
+                Optional.empty(), Optional.of(TransactionEntry.Decision.ROLLBACK)));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.moves.MovedTransactionRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,12 @@ public record StoreFeatures(Map<String, String> descriptions) {
    * Never remove an entry. {@code StoredFormatsTest} fails if one is missing.
    */
   public static final StoreFeatures CURRENT =
-      new StoreFeatures(Map.of("topic-layouts", "the queue ends of resized topics"));
+      new StoreFeatures(
+          Map.of(
+              MovedTransactionRows.TABLE,
+              "transactions that have moved between shards",
+              "topic-layouts",
+              "the queue ends of resized topics"));
 
   /** The declarations: the key is a feature's table, and the value is its description. */
   public static final String TABLE = "store-features";

@@ -1,6 +1,7 @@
 package io.escrowmq.server.testing;
 
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.util.concurrent.CompletionStage;
 
 /** Passes the requests of multi-message transactions through the {@link RequestInterceptor}. */
@@ -51,6 +52,11 @@ final class InterceptedMultiMessageTx implements JointServices {
   @Override
   public CompletionStage<KeyPage> undecidedKeys(KeyQuery query) {
     return transactions.undecidedKeys(query);
+  }
+
+  @Override
+  public TransactionMoves moves() {
+    return transactions.moves();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,11 @@ public interface JointServices {
   default CompletionStage<KeyPage> undecidedKeys(KeyQuery query) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this broker does not list undecided transactions"));
+  }
+
+  /** Returns the service that moves transactions between the shards of a cluster. */
+  default TransactionMoves moves() {
+    throw new UnsupportedOperationException("this broker does not move transactions");
   }
 
   /**

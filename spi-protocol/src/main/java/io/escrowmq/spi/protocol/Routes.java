@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.util.List;
@@ -56,6 +57,13 @@ public interface Routes {
    */
   default int shardCount() {
     return 0;
+  }
+
+  /**
+   * Returns the cluster's shards, for the protocol's own use; empty on a standalone server. Cheap.
+   */
+  default Optional<ShardDirectory> shardDirectory() {
+    return Optional.empty();
   }
 
   /** Returns these routes for one caller; see {@link BrokerServices#as}. */

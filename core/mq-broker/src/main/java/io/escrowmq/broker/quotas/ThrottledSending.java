@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.List;
@@ -190,6 +191,11 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
       @Override
       public CompletionStage<KeyPage> undecidedKeys(KeyQuery query) {
         return joint.undecidedKeys(query);
+      }
+
+      @Override
+      public TransactionMoves moves() {
+        return joint.moves();
       }
 
       @Override

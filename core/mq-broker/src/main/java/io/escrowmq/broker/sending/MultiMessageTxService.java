@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.requests.MultiMessageEntry;
@@ -19,7 +20,7 @@ import java.util.function.Function;
  * The entry point of multi-message transactions. Validates and encodes the messages that are added,
  * and forwards all requests to the coordinator. Non-blocking.
  */
-public final class MultiMessageTxService implements JointServices {
+public final class MultiMessageTxService implements JointServices, TransactionMoves {
 
   private final MultiMessageCoordinator transactions;
   private final MessageAdmission admission;
@@ -100,6 +101,27 @@ public final class MultiMessageTxService implements JointServices {
   @Override
   public CompletionStage<View> view(String transactionId, String producerGroup) {
     return admissionControl.serve(() -> transactions.view(transactionId, producerGroup));
+  }
+
+  @Override
+  public TransactionMoves moves() {
+    return this;
+  }
+
+  @Override
+  public CompletionStage<Location> locate(String transactionId, String producerGroup) {
+    return admissionControl.serve(() -> transactions.moves().locate(transactionId, producerGroup));
+  }
+
+  @Override
+  public CompletionStage<Location> move(String transactionId, String producerGroup, int toShard) {
+    return admissionControl.serve(
+        () -> transactions.moves().move(transactionId, producerGroup, toShard));
+  }
+
+  @Override
+  public CompletionStage<Location> adopt(Move move) {
+    return admissionControl.serve(() -> transactions.moves().adopt(move));
   }
 
   private CompletionStage<Added> add(

@@ -35,7 +35,7 @@ final class EveryCall {
 
   /** Calls that a protocol makes for itself, and that no request of a client names. */
   private static final Set<String> NOT_FOR_CLIENTS =
-      Set.of("as", "quotaLimiter", "bodies", "withEntries");
+      Set.of("as", "quotaLimiter", "bodies", "withEntries", "shardDirectory");
 
   private final Samples samples;
   private final SortedMap<String, Optional<Object>> answers = new TreeMap<>();

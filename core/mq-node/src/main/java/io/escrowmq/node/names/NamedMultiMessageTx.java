@@ -3,6 +3,7 @@ package io.escrowmq.node.names;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -64,6 +65,11 @@ final class NamedMultiMessageTx implements JointServices {
   @Override
   public CompletionStage<KeyPage> undecidedKeys(KeyQuery query) {
     return joint().undecidedKeys(query);
+  }
+
+  @Override
+  public TransactionMoves moves() {
+    return joint().moves();
   }
 
   @Override

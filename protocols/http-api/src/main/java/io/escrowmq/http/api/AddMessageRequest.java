@@ -38,7 +38,7 @@ public record AddMessageRequest(
     @Nullable Integer priority) {
 
   /** Validates the fields, and returns the message that they describe. */
-  PlainMessage message(long nowMs) {
+  public PlainMessage message(long nowMs) {
     long delay = Objects.requireNonNullElse(delayMs, 0L);
     if (delay < 0 || delay > MessageFields.MAX_DELAY_MS) {
       throw HttpProblemException.invalid(

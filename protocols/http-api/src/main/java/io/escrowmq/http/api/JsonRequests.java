@@ -113,7 +113,7 @@ public final class JsonRequests {
   }
 
   /** Returns a member that must be present. */
-  static <T> T required(String name, @Nullable T value) {
+  public static <T> T required(String name, @Nullable T value) {
     if (value == null) {
       throw HttpProblemException.missing(name);
     }

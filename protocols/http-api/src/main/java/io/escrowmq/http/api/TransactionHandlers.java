@@ -8,11 +8,13 @@ import io.escrowmq.spi.protocol.JointServices.Ended;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.http.Undecided;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.transactions.PullChecks;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public record TransactionHandlers(
     BrokerServices services, String identity, Optional<Principal> user, InetSocketAddress address) {
 
-  private static final int DEFAULT_LIMIT = 100;
+  /** The default size of a page of open transactions. */
+  public static final int DEFAULT_LIMIT = 100;
 
   /**
    * A request to open a transaction.
@@ -90,12 +93,26 @@ public record TransactionHandlers(
   /** {@code POST transactions/ID/messages}. */
   public CompletionStage<AddResponse> add(
       String id, AddMessageRequest request, TraceHeaders trace, long nowMs) {
+    return add(id, request, trace, nowMs, Optional.empty());
+  }
+
+  /** Adds a message, for the queue that a router has chosen by the message's key. */
+  public CompletionStage<AddResponse> add(
+      String id,
+      AddMessageRequest request,
+      TraceHeaders trace,
+      long nowMs,
+      Optional<TopicLayout.Target> target) {
     int sequence = required("sequence", request.sequence());
     String group = required("group", request.group());
     SendRequest message =
         trace.applyTo(request.message(nowMs)).request(group, identity, address, nowMs);
+    SendRequest routed =
+        target
+            .map(it -> message.toBuilder().queue(it.queue()).layoutVersion(it.version()).build())
+            .orElse(message);
     return multiMessage()
-        .add(new JointServices.AddRequest(id, sequence, message))
+        .add(new JointServices.AddRequest(id, sequence, routed))
         .thenApply(it -> new AddResponse(sequence, it.queue(), it.repeated()));
   }
 
@@ -177,6 +194,10 @@ public record TransactionHandlers(
               "There is no transaction " + handle + " of this group",
               "Its decision may be older than the decision retention.");
     };
+  }
+
+  public TransactionMoves moves() {
+    return multiMessage().moves();
   }
 
   private JointServices multiMessage() {

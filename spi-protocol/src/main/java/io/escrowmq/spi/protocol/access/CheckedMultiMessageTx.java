@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  */
 record CheckedMultiMessageTx(
     BrokerServices broker, JointServices joint, PermissionChecker permissionChecker)
-    implements JointServices {
+    implements JointServices, TransactionMoves {
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {
@@ -63,6 +64,31 @@ record CheckedMultiMessageTx(
           }
         },
         () -> joint.view(transactionId, producerGroup).thenApply(this::allowed));
+  }
+
+  @Override
+  public TransactionMoves moves() {
+    return this;
+  }
+
+  @Override
+  public CompletionStage<Location> locate(String transactionId, String producerGroup) {
+    return PermissionChecker.checkThenCall(
+        () -> requireProducer(producerGroup),
+        () -> joint.moves().locate(transactionId, producerGroup));
+  }
+
+  @Override
+  public CompletionStage<Location> move(String transactionId, String producerGroup, int toShard) {
+    return PermissionChecker.checkThenCall(
+        () -> requireProducer(producerGroup),
+        () -> joint.moves().move(transactionId, producerGroup, toShard));
+  }
+
+  @Override
+  public CompletionStage<Location> adopt(Move move) {
+    return PermissionChecker.checkThenCall(
+        () -> requireProducer(move.producerGroup()), () -> joint.moves().adopt(move));
   }
 
   private View allowed(View view) {

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -58,5 +59,10 @@ record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) impleme
   public Optional<TopicLayout> layout(String topic) {
     Principal _ = permissionChecker.user();
     return routes.layout(topic);
+  }
+
+  @Override
+  public Optional<ShardDirectory> shardDirectory() {
+    return routes.shardDirectory();
   }
 }

@@ -225,6 +225,11 @@ public final class Principal {
         || (name().equals(other.name()) && user.secret().equals(other.user.secret()));
   }
 
+  /** Returns a value with which another server can test for {@link #isSameLogin}. */
+  public byte[] loginDigest() {
+    return mac("HmacSHA256").doFinal(("login " + name()).getBytes(StandardCharsets.UTF_8));
+  }
+
   /** Whether the user has all permissions. */
   public boolean superUser() {
     return user.type() == User.Type.SUPER;

@@ -1,6 +1,5 @@
-package io.escrowmq.tx;
+package io.escrowmq.tx.requests;
 
-import io.escrowmq.tx.requests.TxHandle;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A bounded cache by handle with two generations: when the young generation is full, the old one is
  * dropped. Use it only for hints, because any entry may be evicted at any time. Thread-safe.
  */
-final class RecentHandleCache<V> {
+public final class RecentHandleCache<V> {
 
   private final int generationSize;
   private final AtomicInteger youngCount = new AtomicInteger();
@@ -20,23 +19,23 @@ final class RecentHandleCache<V> {
    * @param generationSize the size of one generation; the cache holds at most about twice as many
    *     entries
    */
-  RecentHandleCache(int generationSize) {
+  public RecentHandleCache(int generationSize) {
     this.generationSize = generationSize;
   }
 
-  Optional<V> find(TxHandle handle) {
+  public Optional<V> find(TxHandle handle) {
     V found = young.get(handle);
     return Optional.ofNullable(found != null ? found : old.get(handle));
   }
 
-  void put(TxHandle handle, V value) {
+  public void put(TxHandle handle, V value) {
     if (youngCount.incrementAndGet() > generationSize) {
       rotate();
     }
     young.put(handle, value);
   }
 
-  void remove(TxHandle handle) {
+  public void remove(TxHandle handle) {
     if (young.remove(handle) != null) {
       youngCount.decrementAndGet();
     }

@@ -1,0 +1,256 @@
+package io.escrowmq.http.api.routing;
+
+import static io.escrowmq.http.api.routing.ShardResults.await;
+
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.JsonRequests;
+import io.escrowmq.http.api.TransactionHandlers;
+import io.escrowmq.http.api.TransactionPage;
+import io.escrowmq.http.api.TransactionView;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
+import io.escrowmq.spi.protocol.cluster.TopicPlacement;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves.Location;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one caller's transaction requests on the right shard. The key chooses the shard that opens a
+ * transaction. As in the light client, the first message chooses the shard that holds all messages,
+ * so the empty transaction may move once. An id or handle names no shard: all shards are asked, and
+ * only one has the transaction. Blocks. Thread-safe.
+ */
+public final class TransactionRouter {
+
+  private static final int CONFLICT = 409;
+  private static final Pattern CURSOR = Pattern.compile("(\\d{1,4})\\.(.+)?");
+  private static final InetSocketAddress NO_ADDRESS = new InetSocketAddress(0);
+
+  private final ShardDirectory directory;
+  private final ShardTransport transport;
+  private final TimeSource time;
+
+  /** Runs calls on shards, with the caller's identity. */
+  public interface ShardTransport {
+    /**
+     * Starts a call, and throws nothing. The stage fails with {@code NOT_SERVING} only if the call
+     * had no effect.
+     */
+    <R> CompletionStage<R> call(int shard, TransactionCall<R> call);
+  }
+
+  /** The shard that has a transaction, and the transaction's decision. */
+  private record Holder(int shard, Optional<TransactionEntry.Decision> decision) {
+
+    int requireOpen(String transaction) {
+      if (decision.isPresent()) {
+        throw new BrokerException(
+            ErrorCode.TRANSACTION_DECIDED,
+            "transaction "
+                + transaction
+                + (decision.get() == TransactionEntry.Decision.COMMIT
+                    ? " was already committed"
+                    : " was already rolled back"),
+            "Begin a new transaction, with a new key.");
+      }
+      return shard;
+    }
+  }
+
+  public TransactionRouter(ShardDirectory directory, ShardTransport transport, TimeSource time) {
+    this.directory = directory;
+    this.transport = transport;
+    this.time = time;
+  }
+
+  /** Returns the result that a single server would give. */
+  public <R> R route(TransactionCall<R> call) {
+    return call.resultType().cast(ShardResults.retrying(time, () -> attempt(call)));
+  }
+
+  private Object attempt(TransactionCall<?> call) {
+    return switch (call) {
+      case TransactionCall.Open it -> open(it);
+      case TransactionCall.Add it -> add(it);
+      case TransactionCall.Messages it -> atHolder(it, it.id(), it.group());
+      case TransactionCall.End it -> atHolder(it, it.id(), it.request().group());
+      case TransactionCall.AnswerCheck it -> atHolder(it, it.handle(), it.group());
+      case TransactionCall.OpenChecks it -> openChecks(it);
+      case TransactionCall.Locate _, TransactionCall.Move _, TransactionCall.Adopt _ ->
+          throw new IllegalArgumentException("not a client's request: " + call);
+    };
+  }
+
+  private TransactionHandlers.OpenResponse open(TransactionCall.Open call) {
+    String group = JsonRequests.required("group", call.request().group());
+    String key = JsonRequests.required("key", call.request().key());
+    // The saga topic keeps its shards when the cluster grows, so a repeated key reaches the same
+    // shard.
+    int home = placementOf(SagaDesk.TOPIC).layout().shardOf(key).shard();
+    TransactionHandlers.OpenResponse opened = await(transport.call(home, call));
+    if (opened.repeated()) {
+      int _ =
+          follow(home, await(transport.call(home, new TransactionCall.Locate(opened.id(), group))))
+              .requireOpen(key);
+    }
+    return opened;
+  }
+
+  private TopicPlacement placementOf(String topic) {
+    return directory.knownPlacement(topic).orElseGet(() -> directory.readPlacement(topic));
+  }
+
+  private TransactionHandlers.AddResponse add(TransactionCall.Add call) {
+    int _ = JsonRequests.required("sequence", call.request().sequence());
+    String group = JsonRequests.required("group", call.request().group());
+    SendRequest message =
+        call.request().message(call.nowMs()).request(group, "", NO_ADDRESS, call.nowMs());
+    try {
+      return add(call, message, placementOf(message.topic()));
+    } catch (BrokerException | HttpProblemException e) {
+      // The placement was outdated, or a concurrent request has moved the transaction.
+      if (Stream.of(
+              ErrorCode.STALE_LAYOUT, ErrorCode.TOPIC_NOT_FOUND, ErrorCode.TRANSACTION_NOT_FOUND)
+          .noneMatch(code -> ShardResults.has(e, code))) {
+        throw e;
+      }
+      return add(call, message, directory.readPlacement(message.topic()));
+    }
+  }
+
+  private TransactionHandlers.AddResponse add(
+      TransactionCall.Add call, SendRequest message, TopicPlacement placement) {
+    String id = call.id();
+    String group = message.producerGroup();
+    TopicLayout layout = placement.layout();
+    int holder = locate(id, group).requireOpen(id);
+    if (layout.queueCount() == 0 || message.topic().equals(SagaDesk.TOPIC)) {
+      // Any shard refuses a topic without queues, and any shard forwards a saga's message.
+      return await(transport.call(holder, call));
+    }
+    Optional<TopicLayout.Target> target =
+        placement.partitionKey().apply(message.propertiesText()).map(layout::queueOf);
+    IntPredicate accepts =
+        shard -> target.map(it -> it.shard() == shard).orElse(layout.queuesOf(shard) > 0);
+    int wanted = target.orElseGet(() -> layout.shardOf(id)).shard();
+    if (!accepts.test(holder)) {
+      holder =
+          follow(holder, await(transport.call(holder, new TransactionCall.Move(id, group, wanted))))
+              .requireOpen(id);
+    }
+    if (accepts.test(holder)) {
+      return await(
+          transport.call(
+              holder,
+              new TransactionCall.Add(id, call.request(), call.trace(), call.nowMs(), target)));
+    }
+    // A message that was added before a resize may still be repeated.
+    if (await(transport.call(holder, new TransactionCall.Messages(id, group))).messages().stream()
+        .anyMatch(held -> Objects.equals(held.sequence(), call.request().sequence()))) {
+      return await(transport.call(holder, call));
+    }
+    throw new HttpProblemException(
+        CONFLICT,
+        "OTHER_BROKER",
+        "The message for topic %s belongs to broker %s, but broker %s holds transaction %s; the message was not added"
+            .formatted(
+                message.topic(),
+                directory.brokers().get(wanted),
+                directory.brokers().get(holder),
+                id),
+        "One broker holds all messages of a transaction. Add the message with an ordering key first, use one ordering key for each transaction, or place the topics on one broker.");
+  }
+
+  private Holder locate(String id, String group) {
+    Map.Entry<Integer, Location> found =
+        await(
+            ShardResults.firstSuccess(
+                directory.brokers().size(),
+                shard ->
+                    transport
+                        .call(shard, new TransactionCall.Locate(id, group))
+                        .thenApply(location -> Map.entry(shard, location))));
+    return follow(found.getKey(), found.getValue());
+  }
+
+  /** Also completes a move, because the server that began the move may have failed. */
+  private Holder follow(int shard, Location location) {
+    return location
+        .move()
+        .map(move ->
+            new Holder(
+                move.toShard(),
+                await(transport.call(move.toShard(), new TransactionCall.Adopt(move))).decision()))
+        .orElseGet(() -> new Holder(shard, location.decision()));
+  }
+
+  private <R> R atHolder(TransactionCall<R> call, String id, @Nullable String group) {
+    try {
+      return await(
+          ShardResults.firstSuccess(
+              directory.brokers().size(), shard -> transport.call(shard, call)));
+    } catch (BrokerException | HttpProblemException e) {
+      if (group == null || !ShardResults.has(e, ErrorCode.TRANSACTION_NOT_FOUND)) {
+        throw e;
+      }
+      return await(transport.call(locateMoving(id, group).orElseThrow(() -> e).shard(), call));
+    }
+  }
+
+  /** Finds a transaction that was between two shards. */
+  private Optional<Holder> locateMoving(String id, String group) {
+    try {
+      return Optional.of(locate(id, group));
+    } catch (BrokerException | HttpProblemException e) {
+      if (ShardResults.has(e, ErrorCode.TRANSACTION_NOT_FOUND)
+          || ShardResults.has(e, ErrorCode.NO_PERMISSION)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Lists one shard after the other. A cursor is a shard's number, a dot, and that shard's cursor.
+   */
+  private TransactionPage openChecks(TransactionCall.OpenChecks call) {
+    int shards = Math.max(1, directory.brokers().size());
+    Matcher position = CURSOR.matcher(Objects.requireNonNullElse(call.cursor(), "0."));
+    boolean valid = position.matches() && Integer.parseInt(position.group(1)) < shards;
+    // Shard 0 refuses any other cursor, unless that shard has issued the cursor.
+    int shard = valid ? Integer.parseInt(position.group(1)) : 0;
+    String cursor = valid ? position.group(2) : call.cursor();
+    int limit = Objects.requireNonNullElse(call.limit(), TransactionHandlers.DEFAULT_LIMIT);
+    List<TransactionView> found = new ArrayList<>();
+    do {
+      TransactionPage page =
+          await(
+              transport.call(
+                  shard,
+                  new TransactionCall.OpenChecks(call.group(), limit - found.size(), cursor)));
+      found.addAll(page.transactions());
+      cursor = page.nextCursor();
+      if (cursor != null) {
+        return new TransactionPage(found, false, shard + "." + cursor);
+      }
+      shard++;
+    } while (shard < shards && found.size() < limit);
+    return new TransactionPage(found, shard == shards, shard == shards ? null : shard + ".");
+  }
+}
