@@ -36,6 +36,8 @@ public final class Bench {
         transactions  transactional sends compared with plain sends, and both with RocketMQ if --rocketmq is given
         http     sends over HTTP compared with the remoting protocol, on the same number of connections
         mqtt     the same with MQTT and QoS 1
+        http-cluster  HTTP sends through another server of a cluster on PostgreSQL, compared with the shard's own port; takes --turns (default 15), --seconds (2) and one number of --threads (64)
+        builds   direct sends to this build, compared with the mq-server.jar that --jar names; takes the same options
         devices  memory per idle MQTT session, with and without TLS, and the time for all sessions to catch up on a backlog
         delay    how late delayed messages arrive at the official client while many more are pending
         light    memory per connected gRPC client, and the latency from producer to consumer
@@ -181,6 +183,8 @@ public final class Bench {
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> configured(() -> new TransactionBenchmark(setup)).run());
     all.put("http", () -> new ProtocolBenchmark(setup, ComparedProtocol.HTTP).run());
+    all.put("http-cluster", () -> new RoutingBenchmark(setup).runHttp());
+    all.put("builds", () -> new RoutingBenchmark(setup).runBuilds());
     all.put("mqtt", () -> new ProtocolBenchmark(setup, ComparedProtocol.MQTT).run());
     all.put("devices", () -> new DeviceBenchmark(setup).run());
     all.put("light", () -> new GrpcBenchmark(setup).run());

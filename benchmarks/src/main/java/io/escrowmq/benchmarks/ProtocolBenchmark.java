@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 
 /**
  * Compares sends over HTTP or MQTT with sends over the remoting protocol. Both send the same
@@ -71,8 +72,8 @@ final class ProtocolBenchmark {
     String topic = "bench-" + System.nanoTime();
     int port = port(server.endpoint(protocol.role));
     int remoting = port(server.remoting());
-    try (Series first = new Series(protocol.name(), server);
-        Series second = new Series("remoting", server)) {
+    try (Series first = new Series(protocol.name(), server::cpuTime);
+        Series second = new Series("remoting", server::cpuTime)) {
       for (int i = 0; i < count; i++) {
         first.openConnections.add(
             protocol == ComparedProtocol.HTTP
@@ -91,31 +92,31 @@ final class ProtocolBenchmark {
     }
   }
 
-  private static int port(String address) {
+  static int port(String address) {
     return Integer.parseInt(address.substring(address.indexOf(':') + 1));
   }
 
   /** Runs the measurement rounds of one protocol, and accumulates their results. */
-  private static final class Series implements AutoCloseable {
+  static final class Series implements AutoCloseable {
 
     private final String name;
-    private final ServerProcess server;
-    private final List<ReplayConnection> openConnections = new ArrayList<>();
-    private final RoundResults measured = new RoundResults();
+    private final Supplier<Duration> cpuTime;
+    final List<ReplayConnection> openConnections = new ArrayList<>();
+    final RoundResults measured = new RoundResults();
     private Duration cpu = Duration.ZERO;
 
-    Series(String name, ServerProcess server) {
+    Series(String name, Supplier<Duration> cpuTime) {
       this.name = name;
-      this.server = server;
+      this.cpuTime = cpuTime;
     }
 
     void runRound(ClientLoad load, boolean isMeasured) throws Exception {
       Queue<ReplayConnection> free = new ConcurrentLinkedQueue<>(openConnections);
-      Duration before = server.cpuTime();
+      Duration before = cpuTime.get();
       LoadResult round = load.measure(openConnections.size(), () -> send(free));
       if (isMeasured) {
         measured.add(round);
-        cpu = cpu.plus(server.cpuTime()).minus(before);
+        cpu = cpu.plus(cpuTime.get()).minus(before);
       }
     }
 
