@@ -57,11 +57,10 @@ ports:
   - {name: name-server, port: {{ $ports.nameServer }}, from: clients, shared: true}
   - {name: grpc, port: {{ $ports.grpc }}, from: clients, shared: true}
   - {name: mqtt, port: {{ $ports.mqtt }}, from: clients, shared: true}
+  - {name: messages, port: {{ $ports.http }}, from: clients, shared: true}
 {{- if not $shards }}
   - {name: broker, port: {{ $ports.broker }}, from: clients, shared: true}
-  - {name: messages, port: {{ $ports.http }}, from: clients, shared: true}
 {{- else }}
-  - {name: messages, port: {{ $ports.http }}, from: clients}
   - {name: mqtt-relay, port: {{ add1 $ports.mqtt }}, from: servers}
 {{- end }}
 {{- range until $shards }}

@@ -40,7 +40,7 @@ record BrokerRequestRejector(
         ErrorCode.ILLEGAL_OPERATION,
         "this listener is the name server of a cluster; the brokers are at " + brokerAddresses(),
         "Send the request to the broker that has the queue: its address is in the topic's"
-            + " route. These are remoting addresses; each broker has its own HTTP port, which the server's log names.");
+            + " route. These are remoting addresses.");
   }
 
   /** Returns a service that refuses every call. */

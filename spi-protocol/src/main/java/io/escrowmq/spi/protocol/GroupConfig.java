@@ -7,7 +7,8 @@ import java.util.Map;
  *
  * @param consumes if false, the group's pulls are rejected
  * @param broadcasts if false, members in broadcast mode are rejected
- * @param ordered whether members consume each queue in order; reported to clients but not enforced
+ * @param ordered whether members consume each queue in order; enforced for HTTP consumers, and
+ *     reported to other clients
  * @param notifies whether members are notified of membership changes immediately; otherwise they
  *     notice at their next rebalance, every 20 s
  * @param retryQueues the number of queues of the retry topic

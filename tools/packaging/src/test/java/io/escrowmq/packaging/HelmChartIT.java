@@ -107,6 +107,10 @@ final class HelmChartIT {
     assertThat(pod.path("volumes").findValuesAsString("audience")).containsExactly("sts.example");
     assertThat(find(objects, "ServiceAccount").at("/metadata/annotations/role").asString())
         .isEqualTo("archive");
+    assertThat(objects)
+        .filteredOn(it -> it.path("kind").asString().equals("Service"))
+        .allSatisfy(
+            it -> assertThat(it.at("/spec/ports").findValuesAsString("name")).contains("messages"));
     // Shows that the validation finds mistakes.
     objects.add(
         JSON.readTree("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"spec\":{\"prots\":1}}"));

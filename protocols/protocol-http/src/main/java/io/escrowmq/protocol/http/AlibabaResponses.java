@@ -8,7 +8,7 @@ import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.ReceivedMessage;
 import io.escrowmq.protocol.http.alibaba.XmlMessageBody;
-import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.protocol.http.shard.LeasedBatch;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.letters.AttemptHistory;
@@ -80,11 +80,15 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
   }
 
   @Override
-  public RouteResponse found(PopAnswer found, String broker) {
+  public RouteResponse found(List<LeasedBatch> batches) {
     BodyDecompressor bodyDecompressor = new BodyDecompressor();
     return messages(
-        found.messages().stream()
-            .map(message -> received(message, found.lease(), broker, bodyDecompressor))
+        batches.stream()
+            .flatMap(batch ->
+                batch.answer().messages().stream()
+                    .map(message ->
+                        received(
+                            message, batch.answer().lease(), batch.broker(), bodyDecompressor)))
             .toList());
   }
 

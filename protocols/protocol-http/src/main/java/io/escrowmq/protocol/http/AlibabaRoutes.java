@@ -1,20 +1,19 @@
 package io.escrowmq.protocol.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.http.api.TraceHeaders;
 import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
-import io.escrowmq.protocol.http.alibaba.HalfMessageDecider;
-import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
+import io.escrowmq.protocol.http.routing.HalfMessageRouter;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.ReceiveCall;
+import io.escrowmq.protocol.http.shard.SendCall;
 import io.escrowmq.protocol.net.StageFailures;
-import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.PopRequest;
-import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
-import io.escrowmq.spi.protocol.security.Action;
-import io.escrowmq.spi.protocol.security.Need;
-import io.escrowmq.spi.protocol.security.Resource;
 import io.netty.handler.codec.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,7 +44,7 @@ final class AlibabaRoutes {
   private final HttpListenerContext node;
   private final ReceiveRoutes receiveRoutes;
   private final ReceiptRoutes receiptRoutes;
-  private final HalfMessagePoller halfMessagePoller;
+  private final HalfMessageRouter halfMessages;
   private final AlibabaResponses responses;
 
   AlibabaRoutes(
@@ -53,7 +52,7 @@ final class AlibabaRoutes {
     this.node = node;
     this.receiveRoutes = receiveRoutes;
     this.receiptRoutes = receiptRoutes;
-    this.halfMessagePoller = new HalfMessagePoller(node.context().time(), node.blocking());
+    this.halfMessages = new HalfMessageRouter(node.router(), node.context().time());
     this.responses = new AlibabaResponses(node.context().time());
   }
 
@@ -75,13 +74,12 @@ final class AlibabaRoutes {
         AlibabaSendRequest.read(request.pathVariable("topic"), body)
             .with(TraceHeaders.of(request.headers()::getAll));
     HttpCaller caller = request.caller();
-    return caller
-        .services()
-        .sending()
-        .send(
-            message.request(
-                caller.identity(), caller.remoteAddress(), node.context().time().nowMs()))
-        .thenApply(receipt -> responses.sent(message, receipt));
+    SendRequest send =
+        message.request(caller.identity(), caller.remoteAddress(), node.context().time().nowMs());
+    return node.router()
+        .send(caller, List.of(new SendCall(send, Optional.empty())))
+        .getFirst()
+        .thenApply(sent -> responses.sent(message, sent.receiptOrRefusal()));
   }
 
   /** Returns messages to a consumer, or half messages to their producer. */
@@ -96,9 +94,7 @@ final class AlibabaRoutes {
     return switch (kind) {
       case "", "order" ->
           receiveRoutes.receive(
-              request,
-              responses,
-              caller -> pop(request, caller, maxMessages, wait, !kind.isEmpty()));
+              request, responses, callOf(request, maxMessages, wait, !kind.isEmpty()));
       case "pop" -> pollHalfMessages(request, maxMessages, wait);
       default -> throw unknown(kind);
     };
@@ -111,22 +107,19 @@ final class AlibabaRoutes {
             + " or 'rollback'.");
   }
 
-  private static PopRequest pop(
-      RoutedRequest request, HttpCaller caller, int maxMessages, Duration wait, boolean ordered) {
+  private static ReceiveCall callOf(
+      RoutedRequest request, int maxMessages, Duration wait, boolean ordered) {
     String topic = request.pathVariable("topic");
-    return new PopRequest(
-        caller,
+    return new ReceiveCall(
         group(request),
         topic,
-        PopRequest.ANY_QUEUE,
-        QueueStride.ALL,
         maxMessages,
         LEASE.toMillis(),
         wait.toMillis(),
-        false,
         ReceiveRoutes.filter(topic, request.queryParameters().one("tag"), Optional.empty()),
         ordered,
-        "");
+        "",
+        false);
   }
 
   private static String group(RoutedRequest request) {
@@ -139,21 +132,15 @@ final class AlibabaRoutes {
 
   private CompletionStage<RouteResponse> pollHalfMessages(
       RoutedRequest request, int maxMessages, Duration wait) {
-    HttpCaller caller = request.caller();
-    BrokerServices services = caller.services();
-    String topic = request.pathVariable("topic");
-    // Check the permission up front. Otherwise an unauthorized caller would poll forever, because
-    // transactions that it may not decide are filtered out.
-    services.authority().require(new Need(Resource.topic(topic), Action.PUB));
-    HalfMessagePoller.PollRequest query =
-        new HalfMessagePoller.PollRequest(
-            services.operations().transactionAdmin().pullChecks(), topic, maxMessages);
+
     CompletableFuture<RouteResponse> response = new CompletableFuture<>();
     receiveRoutes.registerLongPoll(response, responses);
+    HttpCaller caller = request.caller().whileOpen(() -> !response.isDone());
     var _ =
-        halfMessagePoller
-            .await(query, wait, () -> caller.isOpen() && !response.isDone())
-            .thenApply(found -> responses.half(found, services.identity().name()))
+        CompletableFuture.supplyAsync(
+                () -> halfMessages.await(caller, request.pathVariable("topic"), maxMessages, wait),
+                node.blocking())
+            .thenApply(found -> responses.half(found, caller.services().identity().name()))
             .whenComplete((given, failure) -> {
               if (given != null) {
                 response.complete(given);
@@ -182,13 +169,9 @@ final class AlibabaRoutes {
     return faults.thenApply(responses::settled);
   }
 
-  private static CompletionStage<List<ReceiptFault>> decide(
+  private CompletionStage<List<ReceiptFault>> decide(
       RoutedRequest request, Decision decision, List<String> handles) {
-    HttpCaller caller = request.caller();
-    return new HalfMessageDecider(
-            caller.services().sending().transactions(),
-            request.pathVariable("topic"),
-            caller.identity())
-        .decide(decision, handles);
+    return completedFuture(
+        halfMessages.decide(request.caller(), request.pathVariable("topic"), decision, handles));
   }
 }

@@ -84,7 +84,9 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
 
   @Override
   protected void initChannel(Channel channel) {
-    HttpConnection connection = HttpConnection.open(channel, node.context().time().nanos());
+    HttpConnection connection =
+        HttpConnection.open(
+            channel, node.router().connectionQuota(channel), node.context().time().nanos());
     channel
         .pipeline()
         .addLast(
@@ -98,7 +100,9 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
             "version",
             new HttpVersionDetector(
                 () -> addHttp1Handlers(channel.pipeline(), connection),
-                () -> addHttp2Handlers(channel.pipeline(), connection)))
+                () -> addHttp2Handlers(channel.pipeline(), connection),
+                // Another server's connection counts as one request, and so is never idle.
+                node.relay().map(relay -> () -> relay.accept(channel, connection::requestBegan))))
         .addLast(LAST, tailHandler);
   }
 

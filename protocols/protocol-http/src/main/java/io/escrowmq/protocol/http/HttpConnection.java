@@ -1,6 +1,9 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.protocol.net.ConnectionQuotaSlots;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.escrowmq.protocol.http.routing.BrokerRouter;
+import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.netty.channel.Channel;
@@ -8,8 +11,10 @@ import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The state of an open connection, for any HTTP version. Thread-safe. */
@@ -19,7 +24,7 @@ final class HttpConnection {
       AttributeKey.valueOf(HttpConnection.class, "connection");
 
   private final InetSocketAddress remoteAddress;
-  private final ConnectionQuotaSlots quotaSlots;
+  private final Function<HttpCaller, CompletableFuture<?>> quota;
   private final AtomicLong unsentBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
   private volatile long idleSinceNanos;
@@ -28,15 +33,17 @@ final class HttpConnection {
   /** The last authenticated user, and the header that authenticated the user. */
   private record Login(String header, Principal user) {}
 
-  private HttpConnection(Channel channel, long nowNanos) {
+  private HttpConnection(
+      Channel channel, Function<HttpCaller, CompletableFuture<?>> quota, long nowNanos) {
     this.remoteAddress = (InetSocketAddress) channel.remoteAddress();
-    this.quotaSlots = new ConnectionQuotaSlots(channel);
+    this.quota = quota;
     this.idleSinceNanos = nowNanos;
   }
 
   /** Creates the state for a new channel. */
-  static HttpConnection open(Channel channel, long nowNanos) {
-    HttpConnection connection = new HttpConnection(channel, nowNanos);
+  static HttpConnection open(
+      Channel channel, Function<HttpCaller, CompletableFuture<?>> quota, long nowNanos) {
+    HttpConnection connection = new HttpConnection(channel, quota, nowNanos);
     channel.attr(KEY).set(connection);
     return connection;
   }
@@ -49,8 +56,12 @@ final class HttpConnection {
     return remoteAddress;
   }
 
-  ConnectionQuotaSlots quotaSlots() {
-    return quotaSlots;
+  /**
+   * Counts this connection against the user's quota, if the route requires that. See {@link
+   * BrokerRouter#connectionQuota}.
+   */
+  CompletableFuture<?> admit(RoutedRequest request) {
+    return request.route().needsQuotaSlot() ? quota.apply(request.caller()) : completedFuture(true);
   }
 
   /** Returns the response bytes that the client has not read yet. */

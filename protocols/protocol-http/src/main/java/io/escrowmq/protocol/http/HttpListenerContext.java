@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.http.relay.RelayServer;
+import io.escrowmq.protocol.http.routing.BrokerRouter;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
@@ -7,6 +9,7 @@ import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -14,6 +17,7 @@ import java.util.concurrent.Executor;
  *
  * @param requests the memory for request bodies
  * @param blocking starts a virtual thread for each task
+ * @param relay present on a shard's own port
  */
 record HttpListenerContext(
     HttpSettings settings,
@@ -21,7 +25,9 @@ record HttpListenerContext(
     TrafficMetrics traffic,
     PeerFaultLog faults,
     FrameMemory.ListenerView requests,
-    Executor blocking) {
+    Executor blocking,
+    BrokerRouter router,
+    Optional<RelayServer> relay) {
 
   private static final int MAX_REASON_CHARS = 200;
 

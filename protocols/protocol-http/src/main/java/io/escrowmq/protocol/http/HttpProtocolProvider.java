@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.http.routing.LocalShardRegistry;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
@@ -21,6 +22,8 @@ public final class HttpProtocolProvider extends SecondaryProtocolProvider {
   /** The memory for request bodies, shared by all listeners of the process. */
   private final FrameMemory requests = new FrameMemory();
 
+  private final LocalShardRegistry localShards = new LocalShardRegistry();
+
   /** For {@link java.util.ServiceLoader}. */
   public HttpProtocolProvider() {
     super(ID, HttpSettings.OPTIONS, new HttpListenerRules());
@@ -33,6 +36,6 @@ public final class HttpProtocolProvider extends SecondaryProtocolProvider {
 
   @Override
   public ProtocolServer start(ProtocolSettings settings, ProtocolContext context) {
-    return HttpServer.start(HttpSettings.parse(settings), context, requests);
+    return HttpServer.start(HttpSettings.parse(settings), context, requests, localShards);
   }
 }

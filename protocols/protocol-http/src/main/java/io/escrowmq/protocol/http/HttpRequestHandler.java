@@ -158,7 +158,8 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
             node.settings().limits().requestBytes());
     current = incomingRequest;
     try {
-      incomingRequest.accept(requestRouter.receive(head, connection, context.channel()::isActive));
+      incomingRequest.accept(
+          requestRouter.receive(head, connection, context.channel()::isActive), connection);
     } catch (RuntimeException e) {
       // Top-level handler: every failure must result in a response.
       incomingRequest.refuse(e);
@@ -205,7 +206,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   private CompletionStage<RouteResponse> handle(
       RoutedRequest request, IncomingRequest incomingRequest) {
     ByteBuf body = incomingRequest.takeBody();
-    if (request.runsOnEventLoop()) {
+    if (request.runsOnEventLoop() && incomingRequest.admitted().isDone()) {
       return handle(request, incomingRequest, body);
     }
     try {
@@ -222,6 +223,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   private static CompletionStage<RouteResponse> handle(
       RoutedRequest request, IncomingRequest incomingRequest, ByteBuf body) {
     try {
+      var _ = incomingRequest.admitted().join();
       return request.route().handler().handle(request, incomingRequest.decode(body.nioBuffer()));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);

@@ -20,7 +20,7 @@ final class HttpRoutes {
   static RouteTable of(
       HttpListenerContext node, ReceiveRoutes receiveRoutes, PushRoutes pushRoutes) {
     SendRoutes sendRoutes = new SendRoutes(node);
-    ReceiptRoutes receiptRoutes = pushRoutes.receiptRoutes();
+    ReceiptRoutes receiptRoutes = new ReceiptRoutes(node.router());
     TransactionRoutes transactionRoutes = new TransactionRoutes(node);
     AlibabaRoutes alibaba = new AlibabaRoutes(node, receiveRoutes, receiptRoutes);
     ServiceRoutes serviceRoutes = new ServiceRoutes(node);

@@ -1,5 +1,13 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.http.relay.RelayClient;
+import io.escrowmq.protocol.http.relay.RelayRandomness;
+import io.escrowmq.protocol.http.relay.RelayServer;
+import io.escrowmq.protocol.http.routing.BrokerRouter;
+import io.escrowmq.protocol.http.routing.ClusterRouter;
+import io.escrowmq.protocol.http.routing.LocalShardRegistry;
+import io.escrowmq.protocol.http.routing.SingleBrokerRouter;
+import io.escrowmq.protocol.http.shard.ShardEndpoint;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
@@ -7,12 +15,14 @@ import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.net.UnsentResponseLimiter;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +43,16 @@ final class HttpServer implements ProtocolServer {
   private final PushRoutes pushRoutes;
   private final @Nullable ReloadingSslContext reloadingSslContext;
   private final TcpListener listener;
+  private final LocalShardRegistry localShards;
 
-  private HttpServer(HttpSettings settings, ProtocolContext context, FrameMemory requests) {
+  /** Empty for the listener that serves a whole cluster. */
+  private final Optional<ShardEndpoint> endpoint;
+
+  private HttpServer(
+      HttpSettings settings,
+      ProtocolContext context,
+      FrameMemory requests,
+      LocalShardRegistry localShards) {
     this.reloadingSslContext =
         settings
             .port()
@@ -42,6 +60,34 @@ final class HttpServer implements ProtocolServer {
             .map(files -> new ReloadingSslContext(files, HttpChannelInitializer::tls))
             .orElse(null);
     this.listener = new TcpListener(settings.port().listener(), LOG);
+    this.localShards = localShards;
+    Optional<ShardDirectory> directory = context.routes().shardDirectory();
+    RelayRandomness random = new RelayRandomness();
+    this.endpoint =
+        context.services().isNameServer() && directory.isPresent()
+            ? Optional.empty()
+            : Optional.of(
+                new ShardEndpoint(
+                    context.services(),
+                    context.time(),
+                    listener.traffic().requests(),
+                    listener.threads().blocking()));
+    BrokerRouter router =
+        endpoint.isPresent()
+            ? new SingleBrokerRouter(endpoint.get())
+            : new ClusterRouter(
+                directory.orElseThrow(),
+                context,
+                localShards,
+                shard ->
+                    new RelayClient(
+                        shard,
+                        directory.orElseThrow(),
+                        listener.threads(),
+                        settings.port().certificate().isPresent(),
+                        context.time(),
+                        random),
+                listener.threads().blocking());
     this.node =
         new HttpListenerContext(
             settings,
@@ -49,13 +95,22 @@ final class HttpServer implements ProtocolServer {
             listener.traffic(),
             listener.faults(),
             requests.viewWithLimit(settings.limits().unfinishedBytes()),
-            listener.threads().blocking());
+            listener.threads().blocking(),
+            router,
+            endpoint.flatMap(shard ->
+                directory.map(it ->
+                    new RelayServer(shard, it, listener, random, ProblemResponses::toException))));
     this.receiveRoutes = new ReceiveRoutes(node);
     this.pushRoutes = new PushRoutes(node);
   }
 
-  static HttpServer start(HttpSettings settings, ProtocolContext context, FrameMemory requests) {
-    return TcpListener.start(new HttpServer(settings, context, requests), HttpServer::listen);
+  static HttpServer start(
+      HttpSettings settings,
+      ProtocolContext context,
+      FrameMemory requests,
+      LocalShardRegistry localShards) {
+    return TcpListener.start(
+        new HttpServer(settings, context, requests, localShards), HttpServer::listen);
   }
 
   private void listen() {
@@ -76,6 +131,8 @@ final class HttpServer implements ProtocolServer {
     if (reloadingSslContext != null) {
       reloadingSslContext.scheduleRefresh(listener.threads());
     }
+    endpoint.ifPresent(shard ->
+        node.context().routes().shardDirectory().ifPresent(it -> localShards.add(it, shard)));
     listener.startAccepting("HTTP for messages", settings.port().describeTls());
   }
 
@@ -94,7 +151,7 @@ final class HttpServer implements ProtocolServer {
    * whose leases have expired.
    */
   private void checkConnections() {
-    pushRoutes.expireLeases();
+    endpoint.ifPresent(ShardEndpoint::expire);
     long now = node.context().time().nanos();
     Duration idleTimeout = node.settings().limits().idle();
     for (Channel channel : listener.connections()) {
@@ -125,6 +182,9 @@ final class HttpServer implements ProtocolServer {
             TrafficMetric.ACCESS_DENIED_TOTAL);
     statistics.put("frames-unfinished-bytes", node.requests().heldBytes());
     statistics.put("requests-in-flight", node.traffic().requests().count());
+    if (node.router() instanceof ClusterRouter cluster) {
+      statistics.put("relayed-calls-total", cluster.relayedCalls());
+    }
     return statistics;
   }
 
@@ -137,6 +197,8 @@ final class HttpServer implements ProtocolServer {
   /** Stops accepting, and ends long polls and streaming responses. */
   private void stopServing() {
     listener.stopAccepting();
+    endpoint.ifPresent(localShards::remove);
+    node.relay().ifPresent(RelayServer::goAway);
     receiveRoutes.completeLongPolls();
     pushRoutes.end();
   }
@@ -146,6 +208,7 @@ final class HttpServer implements ProtocolServer {
     if (!listener.threads().loops().isShuttingDown()) {
       stopServing();
       listener.close();
+      endpoint.ifPresent(ShardEndpoint::close);
     }
   }
 }

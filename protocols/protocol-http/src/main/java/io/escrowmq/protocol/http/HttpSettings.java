@@ -27,7 +27,7 @@ record HttpSettings(PortSettings port, Limits limits) {
               + " program uses 8082, the server starts without HTTP and logs that. If it is not"
               + " set and `remoting.port` is 0, a free port is used. With"
               + " `cluster.more-broker-names` or `cluster.shards`, HTTP is off until it is set;"
-              + " each broker then uses the next port.");
+              + " each broker then uses the next port. With shards, this port serves the whole cluster.");
 
   private static final StorageOption REQUEST =
       StorageOption.size(

@@ -1,10 +1,12 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.http.relay.RelayServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Detects the HTTP version from the first bytes of a connection, after TLS if there is any. HTTP/2
@@ -15,23 +17,34 @@ final class HttpVersionDetector extends ByteToMessageDecoder {
 
   private final Runnable addHttp1Handlers;
   private final Runnable addHttp2Handlers;
+  private final Optional<Runnable> acceptRelay;
 
-  HttpVersionDetector(Runnable addHttp1Handlers, Runnable addHttp2Handlers) {
+  /**
+   * @param acceptRelay present if other servers of a cluster connect to this port
+   */
+  HttpVersionDetector(
+      Runnable addHttp1Handlers, Runnable addHttp2Handlers, Optional<Runnable> acceptRelay) {
+    this.acceptRelay = acceptRelay;
     this.addHttp1Handlers = addHttp1Handlers;
     this.addHttp2Handlers = addHttp2Handlers;
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+    boolean mayBeRelay =
+        acceptRelay.isPresent() && in.getByte(in.readerIndex()) == RelayServer.preface().getByte(0);
+    ByteBuf preface = mayBeRelay ? RelayServer.preface() : Http2CodecUtil.connectionPrefaceBuf();
     try {
       int length = Math.min(in.readableBytes(), preface.readableBytes());
-      boolean isHttp2 =
+      boolean matches =
           in.slice(in.readerIndex(), length).equals(preface.slice(preface.readerIndex(), length));
-      if (isHttp2 && length < preface.readableBytes()) {
+      if (matches && length < preface.readableBytes()) {
         return; // either version is still possible
       }
-      if (isHttp2) {
+      if (matches && mayBeRelay) {
+        in.skipBytes(length);
+        acceptRelay.orElseThrow().run();
+      } else if (matches) {
         addHttp2Handlers.run();
       } else {
         addHttp1Handlers.run();

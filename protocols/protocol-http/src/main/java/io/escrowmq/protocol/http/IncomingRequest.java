@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.escrowmq.protocol.http.content.ContentEncoding;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.netty.buffer.ByteBuf;
@@ -9,6 +11,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ final class IncomingRequest {
   private long droppedBytes;
   private boolean complete;
   private boolean freed;
+  private CompletableFuture<?> admitted = completedFuture(true);
 
   IncomingRequest(HttpRequest head, FrameMemory.Reservation memory, long maxBytes) {
     this.head = head;
@@ -43,8 +47,14 @@ final class IncomingRequest {
   }
 
   /** Records that the request was routed. */
-  void accept(RoutedRequest accepted) {
+  void accept(RoutedRequest accepted, HttpConnection connection) {
+    this.admitted = connection.admit(accepted);
     this.request = accepted;
+  }
+
+  /** Completes when the connection fits the user's quota, which another server may keep. */
+  CompletableFuture<?> admitted() {
+    return admitted;
   }
 
   /** Records that the request is rejected for the given reason. */

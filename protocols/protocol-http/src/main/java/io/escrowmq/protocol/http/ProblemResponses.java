@@ -48,6 +48,13 @@ final class ProblemResponses {
         : toResponse(failure);
   }
 
+  /** Describes a failure, for the server that has relayed the request. */
+  static HttpProblemException toException(Throwable failure) {
+    Problem problem = of(failure);
+    return new HttpProblemException(
+        problem.status(), problem.code(), problem.detail(), problem.hint());
+  }
+
   /** Describes a failure, for embedding in a larger response. */
   static Problem of(Throwable failure) {
     return switch (StageFailures.causeOf(failure)) {

@@ -1,10 +1,13 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.routing.ShardResults;
+import io.escrowmq.protocol.http.routing.PushPopAdapter;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.ReceiveCall;
+import io.escrowmq.protocol.http.shard.ShardOperations;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.PopRequest;
-import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.messages.PushSubscription;
 import io.escrowmq.spi.protocol.messages.PushedMessage;
 import java.nio.ByteBuffer;
@@ -25,24 +28,13 @@ final class PushRoutes {
       Set.of("topic", "credits", "leaseMs", "filter", "filterType", "ordered");
 
   private final HttpListenerContext node;
-  private final PushCreditTracker pushCreditTracker;
-  private final ReceiptRoutes receiptRoutes;
+
   private final WebSocketCommands webSocketCommands;
   private final Set<PushStream> streams = ConcurrentHashMap.newKeySet();
 
   PushRoutes(HttpListenerContext node) {
     this.node = node;
-    this.pushCreditTracker = new PushCreditTracker(node.context().time());
-    this.receiptRoutes = new ReceiptRoutes(pushCreditTracker);
-    this.webSocketCommands = new WebSocketCommands(receiptRoutes);
-  }
-
-  /**
-   * Returns the routes that acknowledge, retry and dead-letter messages. They share the credit
-   * tracker of these push routes.
-   */
-  ReceiptRoutes receiptRoutes() {
-    return receiptRoutes;
+    this.webSocketCommands = new WebSocketCommands(new ReceiptRoutes(node.router()));
   }
 
   /** Pushes messages as server-sent events. */
@@ -74,12 +66,11 @@ final class PushRoutes {
                     "leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS)));
     // The HTTP status cannot change once the stream has started, so a request that leases nothing
     // validates the subscription first.
-    return request
-        .caller()
-        .services()
-        .consuming()
-        .popping()
-        .hasMessages(probeRequest(request.caller(), spec))
+    return ShardResults.firstSuccess(
+            node.router().brokers().size(),
+            shard ->
+                node.router()
+                    .callWhenServed(shard, ShardOperations.WATCH, request.caller(), callOf(spec)))
         .thenApply(_ ->
             streamingResponse ->
                 begin(new PushStream(request, streamingResponse, spec), initialCredits));
@@ -95,25 +86,17 @@ final class PushRoutes {
     return stream;
   }
 
-  private static PopRequest probeRequest(HttpCaller caller, PushSubscription.Wish spec) {
-    return new PopRequest(
-        caller,
+  private static ReceiveCall callOf(PushSubscription.Wish spec) {
+    return new ReceiveCall(
         spec.consumerGroup(),
         spec.topic(),
-        PopRequest.ANY_QUEUE,
-        QueueStride.ALL,
         1,
         spec.lease().toMillis(),
         0,
-        spec.fromEnd(),
         spec.filter(),
         spec.ordered(),
-        "");
-  }
-
-  /** Gives consumers back the credits of messages whose leases have expired. Call periodically. */
-  void expireLeases() {
-    pushCreditTracker.expireLeases();
+        "",
+        true);
   }
 
   /** Ends all streams. */
@@ -123,14 +106,12 @@ final class PushRoutes {
 
   /** The stream of one consumer. */
   private final class PushStream
-      implements PushSubscription.Listener,
-          PushCreditTracker.Consumer,
-          StreamingResponse.Subscriber {
+      implements PushSubscription.Listener, StreamingResponse.Subscriber {
 
     private final RoutedRequest request;
     private final StreamingResponse streamingResponse;
     private final PushSubscription.Wish spec;
-    private final String broker;
+    private final PushPopAdapter popping;
     private final PushSubscription subscription;
 
     PushStream(
@@ -139,15 +120,8 @@ final class PushRoutes {
       this.request = request;
       this.streamingResponse = streamingResponse;
       this.spec = spec;
-      this.broker = caller.services().identity().name();
-      this.subscription =
-          new PushSubscription(
-              caller.services().consuming().popping(), caller, spec, this, node.blocking());
-    }
-
-    @Override
-    public void credit() {
-      credit(1);
+      this.popping = new PushPopAdapter(node.router(), caller, callOf(spec));
+      this.subscription = new PushSubscription(popping, caller, spec, this, node.blocking());
     }
 
     void credit(int more) {
@@ -156,7 +130,17 @@ final class PushRoutes {
 
     @Override
     public void deliver(PushedMessage message) {
-      pushCreditTracker.spend(this, spec.consumerGroup(), message.delivery(), spec.lease());
+      String broker = popping.broker();
+      // The credit also returns if the shard moves, because its next server does not know this
+      // consumer.
+      var _ =
+          node.router()
+              .call(
+                  node.router().brokers().indexOf(broker),
+                  ShardOperations.AWAIT_CREDIT,
+                  request.caller(),
+                  new ShardOperations.PushedDelivery(spec.consumerGroup(), message.delivery()))
+              .whenComplete((_, _) -> credit(1));
       streamingResponse.message(DeliveredMessageJson.of(message, broker));
     }
 
@@ -183,7 +167,7 @@ final class PushRoutes {
     @Override
     public void close() {
       streams.remove(this);
-      pushCreditTracker.remove(this);
+
       subscription.close();
     }
   }

@@ -1,12 +1,14 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.http.content.MetadataHeaders;
+import io.escrowmq.protocol.http.shard.LeasedBatch;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.messages.PushedMessage.Details;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,7 +26,9 @@ final class RawMessageFormat implements ReceiveRoutes.ResponseFormat {
   }
 
   @Override
-  public RouteResponse found(PopAnswer found, String broker) {
+  public RouteResponse found(List<LeasedBatch> batches) {
+    PopAnswer found = batches.getFirst().answer();
+    String broker = batches.getFirst().broker();
     Message stored = found.messages().getFirst();
     PlainMessage message = PlainMessage.of(stored);
     Map<String, String> headers = MetadataHeaders.headersOf(message.properties());

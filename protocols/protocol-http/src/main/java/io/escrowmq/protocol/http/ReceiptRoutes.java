@@ -2,15 +2,17 @@ package io.escrowmq.protocol.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.routing.ShardResults;
 import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.http.routing.BrokerRouter;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.SettleCall;
+import io.escrowmq.protocol.http.shard.ShardOperations;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
-import io.escrowmq.spi.protocol.PopServices;
-import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The routes with which consumers acknowledge, retry, extend or dead-letter leased messages. */
@@ -43,26 +46,14 @@ final class ReceiptRoutes {
       @Nullable String hint,
       List<Outcome> outcomes) {}
 
-  /** The receipts of one request, for messages of one group. */
-  private record ReceiptBatch(PopServices popping, String group, List<Optional<Delivery>> parsed) {
+  private final BrokerRouter router;
 
-    /** Returns the deliveries of the receipts that could be parsed. */
-    List<Delivery> deliveries() {
-      return parsed.stream().flatMap(Optional::stream).toList();
-    }
-  }
-
-  private final PushCreditTracker pushCreditTracker;
-
-  ReceiptRoutes(PushCreditTracker pushCreditTracker) {
-    this.pushCreditTracker = pushCreditTracker;
+  ReceiptRoutes(BrokerRouter router) {
+    this.router = router;
   }
 
   CompletionStage<RouteResponse> acknowledge(RoutedRequest request, ByteBuffer body) {
-    JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(request, fields);
-    fields.rejectUnknownMembers();
-    return acknowledged(batch).thenApply(ReceiptRoutes::answer);
+    return settle(request, HttpJson.readObject(body), SettleCall.Kind.ACK, 0, "");
   }
 
   /**
@@ -70,104 +61,97 @@ final class ReceiptRoutes {
    */
   CompletionStage<List<Outcome>> acknowledge(
       HttpCaller caller, String group, List<String> receipts) {
-    return acknowledged(batchOf(caller, group, receipts));
-  }
-
-  private CompletionStage<List<Outcome>> acknowledged(ReceiptBatch batch) {
-    return settled(
-        batch,
-        batch
-            .popping()
-            .ack(batch.group(), batch.deliveries())
-            .thenApply(it -> outcomes(batch, it)));
+    return settle(
+        caller,
+        parse(receipts),
+        deliveries -> new SettleCall(SettleCall.Kind.ACK, group, deliveries, 0, ""));
   }
 
   /** Extends the leases to the given time from now; the receipts stay valid. */
   CompletionStage<RouteResponse> extend(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(request, fields);
     long leaseMs =
         fields.number("leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS);
-    fields.rejectUnknownMembers();
-    return batch
-        .popping()
-        .leases()
-        .hold(batch.group(), batch.deliveries(), leaseMs)
-        .thenApply(it -> {
-          pushCreditTracker.extended(batch.group(), batch.deliveries(), Duration.ofMillis(leaseMs));
-          return answer(outcomes(batch, it));
-        });
+    return settle(request, fields, SettleCall.Kind.EXTEND, leaseMs, "");
   }
 
   /** Returns the messages to the group for another attempt. */
   CompletionStage<RouteResponse> retry(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(request, fields);
     long delayMs = fields.number("delayMs", 0, 0, ReceiveRoutes.MAX_LEASE_MS);
-    ConsumerFailure failure = failureOf(fields);
-    fields.rejectUnknownMembers();
-    return each(
-        batch,
-        delivery ->
-            (failure.equals(ConsumerFailure.UNKNOWN)
-                    ? batch.popping().changeInvisible(batch.group(), delivery, delayMs)
-                    : batch.popping().reportFailure(batch.group(), delivery, delayMs, failure))
-                .thenApply(PopServices.Changed::outcome));
+    return settle(request, fields, SettleCall.Kind.RETRY, delayMs, fields.textOr("error", ""));
   }
 
   /** Moves the messages to the group's dead-letter topic. */
   CompletionStage<RouteResponse> deadLetter(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(request, fields);
-    ConsumerFailure failure = failureOf(fields);
-    fields.rejectUnknownMembers();
-    return each(
-        batch, delivery -> batch.popping().leases().giveUp(batch.group(), delivery, failure));
+    return settle(request, fields, SettleCall.Kind.DEAD, 0, fields.textOr("error", ""));
   }
 
-  private static ConsumerFailure failureOf(JsonObject fields) {
-    return new ConsumerFailure("", fields.textOr("error", ""));
+  private CompletionStage<RouteResponse> settle(
+      RoutedRequest request, JsonObject fields, SettleCall.Kind kind, long timeMs, String error) {
+    List<Optional<HttpReceipt>> receipts = parse(fields.texts("receipts"));
+    fields.rejectUnknownMembers();
+    return settle(
+            request.caller(),
+            receipts,
+            deliveries ->
+                new SettleCall(kind, request.pathVariable("group"), deliveries, timeMs, error))
+        .thenApply(ReceiptRoutes::answer);
   }
 
   /**
-   * Once {@code answer} completes, gives the flow-control credits of the batch's messages back to
-   * the push consumers that held them.
+   * Calls the broker of each receipt, and returns one outcome for each receipt, including the
+   * unparsable ones.
    */
-  private <T> CompletionStage<T> settled(ReceiptBatch batch, CompletionStage<T> answer) {
-    return answer.thenApply(it -> {
-      pushCreditTracker.settled(batch.group(), batch.deliveries());
-      return it;
-    });
+  private CompletionStage<List<Outcome>> settle(
+      HttpCaller caller,
+      List<Optional<HttpReceipt>> receipts,
+      Function<List<Delivery>, SettleCall> call) {
+    Map<String, CompletableFuture<Iterator<Outcome>>> byBroker = new HashMap<>();
+    receipts.stream()
+        .flatMap(Optional::stream)
+        .collect(Collectors.groupingBy(HttpReceipt::broker))
+        .forEach((broker, own) ->
+            byBroker.put(
+                broker,
+                router
+                    .callWhenServed(
+                        router.brokers().indexOf(broker),
+                        ShardOperations.SETTLE,
+                        caller,
+                        call.apply(own.stream().map(HttpReceipt::delivery).toList()))
+                    .thenApply(List::iterator)));
+    return CompletableFuture.allOf(byBroker.values().toArray(CompletableFuture[]::new))
+        .handle((_, failure) -> {
+          if (failure != null) {
+            RuntimeException cause = ShardResults.unwrap(failure);
+            // The other brokers may have settled their messages.
+            throw byBroker.size() > 1 && ShardResults.isUnavailable(cause)
+                ? ShardResults.outcomeUnknown(String.valueOf(cause.getMessage()))
+                : cause;
+          }
+          return receipts.stream()
+              .map(receipt ->
+                  receipt
+                      .map(it -> byBroker.get(it.broker()))
+                      .map(it -> it.join().next())
+                      .orElse(Outcome.UNKNOWN))
+              .toList();
+        });
   }
 
-  private CompletionStage<RouteResponse> each(
-      ReceiptBatch batch, Function<Delivery, CompletionStage<Outcome>> action) {
-    List<CompletableFuture<Outcome>> outcomes =
-        batch.deliveries().stream()
-            .map(delivery -> action.apply(delivery).toCompletableFuture())
-            .toList();
-    return settled(
-        batch,
-        CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-            .thenApply(_ ->
-                answer(outcomes(batch, outcomes.stream().map(CompletableFuture::join).toList()))));
-  }
-
-  private static ReceiptBatch batchOf(RoutedRequest request, JsonObject fields) {
-    return batchOf(request.caller(), request.pathVariable("group"), fields.texts("receipts"));
-  }
-
-  private static ReceiptBatch batchOf(HttpCaller caller, String group, List<String> receipts) {
+  private List<Optional<HttpReceipt>> parse(List<String> receipts) {
     if (receipts.isEmpty() || receipts.size() > MAX_RECEIPTS) {
       throw HttpProblemException.invalid(
           "The request has " + receipts.size() + " 'receipts', but must have 1 to " + MAX_RECEIPTS,
           "Send the receipts exactly as they were delivered with the messages.");
     }
-    String broker = caller.services().identity().name();
-    List<Optional<Delivery>> parsed = new ArrayList<>();
+    List<String> brokers = router.brokers();
+    List<Optional<HttpReceipt>> parsed = new ArrayList<>();
     for (String text : receipts) {
       Optional<HttpReceipt> receipt = HttpReceipt.parse(text);
-      if (receipt.isPresent() && !receipt.get().broker().equals(broker)) {
+      if (receipt.isPresent() && !brokers.contains(receipt.get().broker())) {
         throw new HttpRequestException(
             421,
             "OTHER_BROKER",
@@ -176,23 +160,14 @@ final class ReceiptRoutes {
                 + " was issued by broker "
                 + receipt.get().broker()
                 + ", but this is broker "
-                + broker
+                + String.join(", ", brokers)
                 + "; the request was not processed",
             "Send the receipt to the broker that delivered the message.");
       }
       // An invalid receipt must not prevent the others from being acknowledged.
-      parsed.add(receipt.map(HttpReceipt::delivery));
+      parsed.add(receipt);
     }
-    return new ReceiptBatch(
-        caller.services().consuming().popping(), group, Collections.unmodifiableList(parsed));
-  }
-
-  /** Returns one outcome for each receipt, including the unparsable ones. */
-  private static List<Outcome> outcomes(ReceiptBatch batch, List<Outcome> ofDeliveries) {
-    Iterator<Outcome> next = ofDeliveries.iterator();
-    return batch.parsed().stream()
-        .map(it -> it.isPresent() ? next.next() : Outcome.UNKNOWN)
-        .toList();
+    return parsed;
   }
 
   private static RouteResponse answer(List<Outcome> outcomes) {

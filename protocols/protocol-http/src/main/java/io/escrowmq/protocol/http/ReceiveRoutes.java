@@ -2,14 +2,11 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.json.reader.JsonObject;
-import io.escrowmq.protocol.net.PollingConsumer;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.LeasedBatch;
+import io.escrowmq.protocol.http.shard.ReceiveCall;
 import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
-import io.escrowmq.spi.protocol.Delivery;
-import io.escrowmq.spi.protocol.PopAnswer;
-import io.escrowmq.spi.protocol.PopRequest;
-import io.escrowmq.spi.protocol.PopServices;
-import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.Subscription;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,11 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The routes with which consumers poll for messages. A waiting long poll holds no thread.
+ * The routes with which consumers poll for messages. A waiting long poll holds no platform thread.
  * Thread-safe.
  */
 final class ReceiveRoutes {
@@ -44,16 +39,21 @@ final class ReceiveRoutes {
         }
 
         @Override
-        public RouteResponse found(PopAnswer found, String broker) {
+        public RouteResponse found(List<LeasedBatch> batches) {
           BodyDecompressor bodyDecompressor = new BodyDecompressor();
           return RouteResponse.json(
               OK,
               HttpJson.write(
                   new Received(
-                      found.messages().stream()
-                          .map(message ->
-                              DeliveredMessageJson.of(
-                                  message, found.lease(), broker, bodyDecompressor))
+                      batches.stream()
+                          .flatMap(batch ->
+                              batch.answer().messages().stream()
+                                  .map(message ->
+                                      DeliveredMessageJson.of(
+                                          message,
+                                          batch.answer().lease(),
+                                          batch.broker(),
+                                          bodyDecompressor)))
                           .toList())));
         }
       };
@@ -77,42 +77,36 @@ final class ReceiveRoutes {
     /**
      * Returns the response with the leased messages, whose bytes are valid only during this call.
      */
-    RouteResponse found(PopAnswer found, String broker);
+    RouteResponse found(List<LeasedBatch> batches);
   }
 
   CompletionStage<RouteResponse> receive(RoutedRequest request, ByteBuffer body) {
-    return receive(request, JSON, caller -> pop(request, caller, body, MAX_MESSAGES));
+    return receive(request, JSON, callOf(request, body, MAX_MESSAGES));
   }
 
   /** Receives one message as the body of the response. */
   CompletionStage<RouteResponse> next(RoutedRequest request, ByteBuffer body) {
-    return receive(request, new RawMessageFormat(), caller -> pop(request, caller, body, 1));
+    return receive(request, new RawMessageFormat(), callOf(request, body, 1));
   }
 
-  /**
-   * Polls for messages and responds in the given format.
-   *
-   * @param params builds the POP request for the caller that is passed to it
-   */
+  /** Polls for messages and responds in the given format. */
   CompletionStage<RouteResponse> receive(
-      RoutedRequest request,
-      ResponseFormat responseFormat,
-      Function<HttpCaller, PopRequest> params) {
+      RoutedRequest request, ResponseFormat responseFormat, ReceiveCall call) {
     CompletableFuture<RouteResponse> routeResponse = new CompletableFuture<>();
-    PopRequest pop = params.apply(request.caller().whileOpen(() -> !routeResponse.isDone()));
-    PopServices popping = request.caller().services().consuming().popping();
-    PendingPop from =
-        new PendingPop(popping, pop, request.caller().services().identity().name(), responseFormat);
+    HttpCaller caller = request.caller().whileOpen(() -> !routeResponse.isDone());
     registerLongPoll(routeResponse, responseFormat);
-    try {
-      var _ =
-          popping
-              .pop(pop)
-              .whenCompleteAsync(
-                  (found, failure) -> answer(from, found, failure, routeResponse), node.blocking());
-    } catch (RuntimeException e) {
-      routeResponse.completeExceptionally(e);
-    }
+    var _ =
+        node.router()
+            .receive(caller, call, Integer.MAX_VALUE)
+            .thenAcceptAsync(
+                batches ->
+                    deliver(caller, call, batches, new LongPoll(routeResponse, responseFormat)),
+                node.blocking())
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                routeResponse.completeExceptionally(StageFailures.causeOf(failure));
+              }
+            });
     return routeResponse;
   }
 
@@ -142,26 +136,22 @@ final class ReceiveRoutes {
     }
   }
 
-  private static PopRequest pop(
-      RoutedRequest request, HttpCaller caller, ByteBuffer body, int maxMessages) {
+  private static ReceiveCall callOf(RoutedRequest request, ByteBuffer body, int maxMessages) {
     JsonObject params = HttpJson.readObject(body);
     String topic = params.text("topic");
-    PopRequest pop =
-        new PopRequest(
-            caller,
+    ReceiveCall call =
+        new ReceiveCall(
             request.pathVariable("group"),
             topic,
-            PopRequest.ANY_QUEUE,
-            QueueStride.ALL,
             (int) params.number("max", Math.min(DEFAULT_MESSAGES, maxMessages), 1, maxMessages),
             params.number("leaseMs", DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
             params.number("waitMs", 0, 0, MAX_WAIT_MS),
-            false,
             filter(topic, params.optionalText("filter"), params.optionalText("filterType")),
             params.flag("ordered"),
-            params.optionalText("attemptId").orElse(""));
+            params.optionalText("attemptId").orElse(""),
+            false);
     params.rejectUnknownMembers();
-    return pop;
+    return call;
   }
 
   static Optional<Subscription> filter(
@@ -174,54 +164,22 @@ final class ReceiveRoutes {
     return filter.map(text -> new Subscription(topic, type, text, 0));
   }
 
-  /** The context of a POP request whose messages are to be delivered. */
-  private record PendingPop(
-      PopServices popping, PopRequest pop, String broker, ResponseFormat responseFormat) {
-
-    /**
-     * Makes messages that the consumer did not receive available to other consumers immediately.
-     * Blocks.
-     */
-    void releaseLeases(List<Delivery> deliveries) {
-      PollingConsumer.releaseLeases(popping, pop, deliveries);
-    }
-  }
-
-  private void answer(
-      PendingPop from,
-      @Nullable PopAnswer found,
-      @Nullable Throwable failure,
-      CompletableFuture<RouteResponse> routeResponse) {
-    if (found == null) {
-      routeResponse.completeExceptionally(StageFailures.causeOf(failure));
-      return;
-    }
-    try (found) {
-      switch (found.status()) {
-        case NOTHING_NEW -> routeResponse.complete(from.responseFormat().nothing());
-        case TOO_MANY_WAITING ->
-            routeResponse.completeExceptionally(
-                HttpRequestException.overloaded(
-                    "No message is available, and too many consumers are waiting",
-                    "Retry later, or without 'waitMs'."));
-        case FOUND -> deliver(from, found, routeResponse);
-      }
-    } catch (RuntimeException e) {
-      // Top-level handler: the leased messages are redelivered when their leases expire.
-      routeResponse.completeExceptionally(e);
-    }
-  }
-
   private void deliver(
-      PendingPop from, PopAnswer found, CompletableFuture<RouteResponse> routeResponse) {
-    List<Delivery> deliveries =
-        found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
-    RouteResponse full =
-        from.responseFormat()
-            .found(found, from.broker())
-            .ifLost(() -> node.blocking().execute(() -> from.releaseLeases(deliveries)));
-    if (!routeResponse.complete(full)) {
-      from.releaseLeases(deliveries);
+      HttpCaller caller, ReceiveCall call, List<LeasedBatch> batches, LongPoll poll) {
+    Runnable release =
+        () ->
+            batches.forEach(
+                it -> node.router().release(caller, call, it.broker(), it.deliveries()));
+    try {
+      RouteResponse response =
+          batches.isEmpty()
+              ? poll.format().nothing()
+              : poll.format().found(batches).ifLost(() -> node.blocking().execute(release));
+      if (!poll.response().complete(response)) {
+        release.run();
+      }
+    } finally {
+      batches.forEach(it -> it.answer().close());
     }
   }
 

@@ -3,6 +3,7 @@ package io.escrowmq.protocol.http;
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
 import io.escrowmq.protocol.http.content.ContentEncoding;
+import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.escrowmq.protocol.net.BrowserRequest;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
@@ -70,11 +71,7 @@ final class RequestRouter {
     }
     RoutedRequest request = routes.find(head.method().name(), head.uri(), head.headers(), caller);
     refuseUnsupportedBody(head);
-    if (request.route().needsQuotaSlot()) {
-      connection
-          .quotaSlots()
-          .require(caller.services(), caller.caller().map(Caller::userName).orElse(""));
-    }
+
     return request;
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.List;

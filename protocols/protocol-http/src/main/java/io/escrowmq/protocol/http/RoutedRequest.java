@@ -3,6 +3,7 @@ package io.escrowmq.protocol.http;
 import io.escrowmq.http.api.ContentType;
 import io.escrowmq.protocol.http.content.ContentEncoding;
 import io.escrowmq.protocol.http.content.StructuredEvent;
+import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -7,13 +7,15 @@ import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.http.ProblemResponses.Problem;
 import io.escrowmq.protocol.http.content.MetadataHeaders;
 import io.escrowmq.protocol.http.content.StructuredEvent;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.SendCall;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.SendReceipt;
-import io.escrowmq.spi.protocol.SendRequest;
-import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.SendServices.SentOnce;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,14 +106,36 @@ final class SendRoutes {
   }
 
   private CompletionStage<RouteResponse> sendOne(SendRequestBody message, RoutedRequest request) {
-    return send(message, request, 0).thenApply(sent -> RouteResponse.json(CREATED, sent));
+    return node.router()
+        .send(request.caller(), List.of(callOf(message, request, 0)))
+        .getFirst()
+        .thenApply(once -> RouteResponse.json(CREATED, sent(message.message(), request, once)));
   }
 
   private CompletionStage<RouteResponse> sendAll(
       List<SendRequestBody> messages, RoutedRequest request) {
     List<CompletableFuture<Object>> results = new ArrayList<>();
-    for (SendRequestBody message : messages) {
-      results.add(result(message, request, results.size()));
+    List<SendCall> calls = new ArrayList<>();
+    List<Integer> numbers = new ArrayList<>();
+    for (int number = 0; number < messages.size(); number++) {
+      results.add(new CompletableFuture<>());
+      try {
+        calls.add(callOf(messages.get(number), request, number));
+        numbers.add(number);
+      } catch (BrokerException e) {
+        // The failure of one message must not prevent the others from being sent.
+        results.getLast().complete(ProblemResponses.of(e));
+      }
+    }
+    Iterator<CompletableFuture<SentOnce>> sends =
+        node.router().send(request.caller(), calls).iterator();
+    for (int number : numbers) {
+      results.set(
+          number,
+          sends
+              .next()
+              .<Object>thenApply(once -> sent(messages.get(number).message(), request, once))
+              .exceptionally(ProblemResponses::of));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(_ -> batchResponse(results.stream().map(CompletableFuture::join).toList()));
@@ -122,15 +146,6 @@ final class SendRoutes {
     SendRequestBody message = SendRequestBody.parse(fields, node.context().time().nowMs());
     fields.rejectUnknownMembers();
     return message.map(metadata::applyToJsonMessage);
-  }
-
-  /** Returns the result for one message of an array: {@link Sent}, or the error. */
-  private CompletableFuture<Object> result(
-      SendRequestBody message, RoutedRequest request, int number) {
-    return send(message, request, number)
-        .<Object>thenApply(sent -> sent)
-        .exceptionally(ProblemResponses::of)
-        .toCompletableFuture();
   }
 
   /**
@@ -148,32 +163,27 @@ final class SendRoutes {
   }
 
   /**
-   * Sends a message.
+   * Returns the call that stores a message.
    *
    * @param number the index of the message in the request, from which the message's own idempotency
    *     key is derived
    */
-  private CompletionStage<Sent> send(
-      SendRequestBody sendRequestBody, RoutedRequest request, int number) {
+  private SendCall callOf(SendRequestBody body, RoutedRequest request, int number) {
     HttpCaller caller = request.caller();
-    PlainMessage message = sendRequestBody.message();
-    try {
-      SendServices sending = caller.services().sending();
-      SendRequest wanted =
-          message.request(
-              sendRequestBody.group(),
-              caller.identity(),
-              caller.remoteAddress(),
-              node.context().time().nowMs());
-      return request.key().isEmpty()
-          ? sending.send(wanted).thenApply(receipt -> sent(message.topic(), receipt))
-          : sending
-              .sendOnce(wanted, request.key().get().numbered(number))
-              .thenApply(once -> sent(message, once));
-    } catch (RuntimeException e) {
-      // The failure of one message must not prevent the results of the others from being reported.
-      return CompletableFuture.failedFuture(e);
-    }
+    return new SendCall(
+        body.message()
+            .request(
+                body.group(),
+                caller.identity(),
+                caller.remoteAddress(),
+                node.context().time().nowMs()),
+        request.key().map(key -> key.numbered(number)));
+  }
+
+  private static Sent sent(PlainMessage message, RoutedRequest request, SentOnce once) {
+    return request.key().isEmpty()
+        ? sent(message.topic(), once.receiptOrRefusal())
+        : sent(message, once);
   }
 
   private static Sent sent(String topic, SendReceipt receipt) {

@@ -29,7 +29,7 @@ final class ServiceRoutes {
 
   /** Tells a load balancer whether to send requests here. */
   CompletionStage<RouteResponse> health(RoutedRequest request, ByteBuffer body) {
-    boolean up = node.context().services().operations().isReady();
+    boolean up = node.router().isReady();
     return completedFuture(
         RouteResponse.json(
             up ? OK : UNAVAILABLE,

@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.protocol.http.routing.SingleBrokerRouter;
+import io.escrowmq.protocol.http.shard.ShardEndpoint;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.InFlightRequestCounter;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
@@ -34,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A real broker with an in-memory store, and an HTTP listener. */
@@ -45,18 +50,27 @@ final class HttpFixture implements AutoCloseable {
   final InMemoryStorage storage;
 
   private HttpFixture(BrokerSettings settings, Map<String, String> options, TimeSource time) {
+    this(settings, options, time, new HttpProtocolProvider(), Routes::ofOne);
+  }
+
+  HttpFixture(
+      BrokerSettings settings,
+      Map<String, String> options,
+      TimeSource time,
+      HttpProtocolProvider provider,
+      Function<BrokerServices, Routes> routes) {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
     broker = MessageBroker.start(settings, storage, time);
     Map<String, String> all = new HashMap<>(Map.of("port", "0"));
     all.putAll(options);
-    HttpProtocolProvider provider = new HttpProtocolProvider();
+
     context =
         CheckedBroker.context(
             new ProtocolContext(
                 broker,
-                Routes.ofOne(broker),
+                routes.apply(broker),
                 time,
                 address -> broker.advertise(provider.id(), address)));
     server = provider.start(new ProtocolSettings("127.0.0.1", "127.0.0.1", all), context);
@@ -117,7 +131,11 @@ final class HttpFixture implements AutoCloseable {
         new TrafficMetrics(),
         new PeerFaultLog(_ -> {}, _ -> {}),
         new FrameMemory().viewWithLimit(1 << 20),
-        Runnable::run);
+        Runnable::run,
+        new SingleBrokerRouter(
+            new ShardEndpoint(
+                context.services(), context.time(), new InFlightRequestCounter(), Runnable::run)),
+        Optional.empty());
   }
 
   /** Stores messages without HTTP, so that the listener's timeouts do not apply. */

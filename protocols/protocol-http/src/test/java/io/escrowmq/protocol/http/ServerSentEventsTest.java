@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -34,14 +35,18 @@ final class ServerSentEventsTest {
   }
 
   /** A consumer that records the events until it is closed. */
-  private static final class Listener implements AutoCloseable {
+  static final class Listener implements AutoCloseable {
 
     final List<JsonNode> messages = new CopyOnWriteArrayList<>();
     private final Socket socket;
     private final Thread thread;
 
     Listener(HttpFixture fixture, String path) throws IOException {
-      socket = new Socket(fixture.address().getAddress(), fixture.address().getPort());
+      this(fixture.address(), path);
+    }
+
+    Listener(InetSocketAddress address, String path) throws IOException {
+      socket = new Socket(address.getAddress(), address.getPort());
       socket
           .getOutputStream()
           .write(("GET /api/v1/" + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(UTF_8));

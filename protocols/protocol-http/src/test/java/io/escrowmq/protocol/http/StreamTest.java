@@ -8,10 +8,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -271,7 +271,7 @@ final class StreamTest {
             EmptyHttpHeaders.INSTANCE,
             Optional.empty());
     WebSocketCommands webSocketCommands =
-        new WebSocketCommands(new ReceiptRoutes(new PushCreditTracker(TimeSource.system())));
+        new WebSocketCommands(new ReceiptRoutes(FIXTURE.listenerContext().router()));
     String answer = new String(webSocketCommands.execute(opened, _ -> {}, bytes).json(), UTF_8);
     Assertions.assertFalse(answer.contains("\"code\":\"INTERNAL\""), answer);
   }

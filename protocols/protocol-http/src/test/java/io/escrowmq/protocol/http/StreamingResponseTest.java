@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.protocol.net.TrafficMetrics;
@@ -52,7 +53,7 @@ final class StreamingResponseTest {
     stream =
         new StreamingResponse(
             context,
-            HttpConnection.open(channel, 0),
+            HttpConnection.open(channel, _ -> completedFuture(true), 0),
             new TrafficMetrics(),
             new ServerSentEvents(),
             () -> {});

@@ -41,7 +41,7 @@ final class TlsTest {
     return options;
   }
 
-  private static X509Bundle certificate() throws Exception {
+  static X509Bundle certificate() throws Exception {
     return new CertificateBuilder()
         .algorithm(Algorithm.ecp256)
         .subject("CN=localhost")
@@ -51,8 +51,7 @@ final class TlsTest {
         .buildSelfSigned();
   }
 
-  private static HttpClient trusting(X509Bundle bundle, HttpClient.Version version)
-      throws Exception {
+  static HttpClient trusting(X509Bundle bundle, HttpClient.Version version) throws Exception {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     store.setCertificateEntry("it", bundle.getCertificate());

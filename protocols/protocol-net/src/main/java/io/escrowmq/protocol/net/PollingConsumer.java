@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ public record PollingConsumer(
 
   /**
    * Ends the leases of messages that did not reach their consumer, so that other members of the
-   * group get the messages immediately. Blocks.
+   * group get the messages immediately. No attempt is used up. Blocks.
    */
   public static void releaseLeases(
       PopServices popping, PopRequest request, List<Delivery> deliveries) {
@@ -52,9 +53,14 @@ public record PollingConsumer(
       return;
     }
     var _ =
-        popping
-            .leases()
-            .hold(request.consumerGroup(), deliveries, 0)
+        CompletableFuture.allOf(
+                deliveries.stream()
+                    .map(it ->
+                        popping
+                            .leases()
+                            .suspend(request.consumerGroup(), it, 0)
+                            .toCompletableFuture())
+                    .toArray(CompletableFuture[]::new))
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.debug(

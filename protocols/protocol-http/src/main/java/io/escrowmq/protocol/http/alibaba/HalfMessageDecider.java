@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.storage.HoldId;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,19 +37,8 @@ public record HalfMessageDecider(TransactionServices transactions, String topic,
     }
   }
 
-  /**
-   * Applies the same decision to all handles, and completes with a fault for each handle whose
-   * decision failed.
-   */
-  public CompletionStage<List<ReceiptFault>> decide(Decision decision, List<String> handles) {
-    List<CompletableFuture<Optional<ReceiptFault>>> faults =
-        handles.stream().map(handle -> decide(decision, handle).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(faults.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ -> faults.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList());
-  }
-
-  private CompletionStage<Optional<ReceiptFault>> decide(Decision decision, String handle) {
+  /** Applies a decision, and completes with a fault if the decision failed. */
+  public CompletionStage<Optional<ReceiptFault>> decide(Decision decision, String handle) {
     Optional<TransactionHandle> transaction = parsed(handle);
     if (transaction.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of(ReceiptFault.unknown(handle)));

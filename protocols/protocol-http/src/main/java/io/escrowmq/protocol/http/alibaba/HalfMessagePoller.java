@@ -11,11 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Serves undecided half messages to producers that poll for them. A message is first returned when
@@ -27,13 +22,11 @@ public final class HalfMessagePoller {
   /** How long a returned message is reserved for one producer. */
   public static final Duration LEASE_DURATION = Duration.ofSeconds(10);
 
-  private static final long POLL_INTERVAL_MS = 1_000;
   private static final int PAGE = 100;
   private static final int MAX_TRACKED = 10_000;
   private static final float LOAD_FACTOR = 0.75f;
 
   private final TimeSource time;
-  private final Executor blocking;
 
   /**
    * The leases by transaction handle. Beyond {@link #MAX_TRACKED} entries, the least recently used
@@ -68,50 +61,13 @@ public final class HalfMessagePoller {
    */
   public record PollRequest(PullChecks checks, String topic, int maxMessages) {}
 
-  /**
-   * Creates a poller without leases.
-   *
-   * @param blocking starts a thread for each task
-   */
-  public HalfMessagePoller(TimeSource time, Executor blocking) {
+  /** Creates a poller without leases. */
+  public HalfMessagePoller(TimeSource time) {
     this.time = time;
-    this.blocking = blocking;
   }
 
-  /**
-   * Returns the half messages that are due, or none after the timeout. The first poll runs before
-   * this method returns, and blocks; waiting holds no thread.
-   *
-   * @param open false once the client no longer waits
-   */
-  public CompletionStage<List<DueHalfMessage>> await(
-      PollRequest pollRequest, Duration timeout, BooleanSupplier open) {
-    CompletableFuture<List<DueHalfMessage>> found = new CompletableFuture<>();
-    poll(pollRequest, time.nanos() + timeout.toNanos(), open, found);
-    return found;
-  }
-
-  /** Polls periodically, because there is no notification when a check-back becomes due. */
-  private void poll(
-      PollRequest pollRequest,
-      long endNanos,
-      BooleanSupplier open,
-      CompletableFuture<List<DueHalfMessage>> found) {
-    try {
-      List<DueHalfMessage> due = open.getAsBoolean() ? take(pollRequest) : List.of();
-      if (!due.isEmpty() || !open.getAsBoolean() || endNanos - time.nanos() <= 0) {
-        found.complete(due);
-      } else {
-        CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS, blocking)
-            .execute(() -> poll(pollRequest, endNanos, open, found));
-      }
-    } catch (RuntimeException e) {
-      // Top-level handler: the failure is passed to the waiting request.
-      found.completeExceptionally(e);
-    }
-  }
-
-  private List<DueHalfMessage> take(PollRequest pollRequest) {
+  /** Reserves and returns the half messages that are due. Blocks. */
+  public List<DueHalfMessage> take(PollRequest pollRequest) {
     String group = AlibabaSendRequest.producerGroup(pollRequest.topic());
     List<DueHalfMessage> taken = new ArrayList<>();
     Optional<String> cursor = Optional.empty();

@@ -12,7 +12,7 @@ public record ReceiptFault(String receipt, String code, String message) {
   static final String RECEIPT = "ReceiptHandle";
 
   /** The error code for a receipt whose lease has expired or whose message no longer exists. */
-  static final String GONE = "MessageNotExist";
+  public static final String GONE = "MessageNotExist";
 
   private static final String INVALID_RECEIPT = "ReceiptHandleError";
 

@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.http;
+package io.escrowmq.protocol.http.shard;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * @param services the broker services, restricted to this caller's permissions
  * @param open false once the client no longer waits for the response
  */
-record HttpCaller(
+public record HttpCaller(
     InetSocketAddress remoteAddress,
     String clientDescription,
     Optional<Caller> caller,
@@ -32,7 +32,7 @@ record HttpCaller(
   }
 
   /** Returns the identity for audit records: the user, if authenticated, and the address. */
-  String identity() {
+  public String identity() {
     String address = "http@" + remoteAddress.getAddress().getHostAddress();
     return caller
         .flatMap(Caller::user)
@@ -42,13 +42,18 @@ record HttpCaller(
   }
 
   /** Returns a copy whose {@code isOpen()} also requires the given condition. */
-  HttpCaller whileOpen(BooleanSupplier further) {
-    return new HttpCaller(
-        remoteAddress,
-        clientDescription,
-        caller,
-        services,
-        () -> open.getAsBoolean() && further.getAsBoolean());
+  public HttpCaller whileOpen(BooleanSupplier further) {
+    return withOpen(() -> open.getAsBoolean() && further.getAsBoolean());
+  }
+
+  /** Returns a copy for a call that outlasts the request. */
+  public HttpCaller withOpen(BooleanSupplier other) {
+    return new HttpCaller(remoteAddress, clientDescription, caller, services, other);
+  }
+
+  /** Returns the user's name; empty if authentication is disabled. */
+  public String userName() {
+    return caller.map(Caller::userName).orElse("");
   }
 
   @Override

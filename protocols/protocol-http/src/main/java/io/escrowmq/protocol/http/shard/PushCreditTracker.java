@@ -1,4 +1,6 @@
-package io.escrowmq.protocol.http;
+package io.escrowmq.protocol.http.shard;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.storage.TimeSource;
@@ -6,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -19,14 +23,6 @@ final class PushCreditTracker {
   private final TimeSource time;
   private final Map<LeasedMessage, Lease> leases = new ConcurrentHashMap<>();
 
-  /** A push consumer. */
-  @FunctionalInterface
-  interface Consumer {
-
-    /** Gives one credit back to the consumer, which may then be sent one more message. */
-    void credit();
-  }
-
   /** A message that is leased to a consumer of a group. */
   private record LeasedMessage(String group, Delivery delivery) {
 
@@ -37,17 +33,24 @@ final class PushCreditTracker {
     }
   }
 
-  /** The consumer that holds a message, and the end of its lease. */
-  private record Lease(Consumer consumer, long endNanos) {}
+  /** The future that returns the credit, and the end of the lease. */
+  private record Lease(CompletableFuture<Boolean> ended, long endNanos) {}
 
   PushCreditTracker(TimeSource time) {
     this.time = time;
   }
 
-  /** Records that a message is leased to the consumer for the given time. */
-  void spend(Consumer consumer, String group, Delivery delivery, Duration lease) {
+  /** Records that a message is leased to a push consumer for the given time. */
+  void spend(String group, Delivery delivery, Duration lease) {
     leases.put(
-        new LeasedMessage(group, delivery), new Lease(consumer, time.nanos() + lease.toNanos()));
+        new LeasedMessage(group, delivery),
+        new Lease(new CompletableFuture<>(), time.nanos() + lease.toNanos()));
+  }
+
+  /** Completes when the message's credit is returned, or at once if that has happened. */
+  CompletionStage<Boolean> whenReturned(String group, Delivery delivery) {
+    Lease lease = leases.get(new LeasedMessage(group, delivery));
+    return lease == null ? completedFuture(true) : lease.ended();
   }
 
   /**
@@ -69,13 +72,13 @@ final class PushCreditTracker {
             .map(delivery -> new LeasedMessage(group, delivery).batchKey())
             .collect(Collectors.toSet());
     leases.replaceAll((message, before) ->
-        longer.contains(message.batchKey()) ? new Lease(before.consumer(), end) : before);
+        longer.contains(message.batchKey()) ? new Lease(before.ended(), end) : before);
   }
 
   private void returnCredit(LeasedMessage message) {
     Lease lease = leases.remove(message);
     if (lease != null) {
-      lease.consumer().credit();
+      lease.ended().complete(true);
     }
   }
 
@@ -89,10 +92,8 @@ final class PushCreditTracker {
     });
   }
 
-  /**
-   * Stops tracking a disconnected consumer. Its messages are redelivered when their leases expire.
-   */
-  void remove(Consumer consumer) {
-    leases.values().removeIf(lease -> lease.consumer().equals(consumer));
+  /** Gives back all credits, because the shard's next server does not know them. */
+  void returnAll() {
+    leases.keySet().forEach(this::returnCredit);
   }
 }

@@ -1,0 +1,87 @@
+package io.escrowmq.protocol.http.relay;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.protocol.http.shard.HttpCaller;
+import io.escrowmq.protocol.http.shard.WireCodec;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.http.Statuses;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.storage.Bytes;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the caller and the failure of a relayed call. Thread-safe. */
+final class RelayCodec {
+
+  /** The digest of the latest user, because most consecutive calls have the same user. */
+  private volatile @Nullable LoginDigest latest;
+
+  private record LoginDigest(Principal user, Bytes digest) {}
+
+  private Bytes digestOf(Principal user) {
+    LoginDigest known = latest;
+    if (known == null || !known.user().isSameLogin(user)) {
+      known = new LoginDigest(user, Bytes.wrap(user.loginDigest()));
+      latest = known;
+    }
+    return known.digest();
+  }
+
+  void writeCaller(HttpCaller caller, ByteWriter out) {
+    WireCodec.writeAddress(caller.remoteAddress(), out);
+    out.text(caller.clientDescription())
+        .optional(
+            caller.caller().flatMap(Caller::user),
+            (user, _) -> out.text(user.name()).bytes(digestOf(user).toArray()));
+  }
+
+  /** Reads a caller. A user that has another secret on this shard counts as unauthenticated. */
+  HttpCaller readCaller(
+      ByteReader in,
+      BrokerServices shard,
+      BiConsumer<InetSocketAddress, String> refusals,
+      BooleanSupplier open) {
+    InetSocketAddress address = WireCodec.readAddress(in);
+    String software = in.text();
+    Optional<Caller> caller =
+        in.optional(_ -> {
+          Optional<Principal> user = shard.authority().principal(in.text());
+          Bytes digest = Bytes.wrap(in.bytes());
+          return new Caller(
+              user.filter(it -> digestOf(it).equals(digest)),
+              address.getAddress(),
+              why -> refusals.accept(address, why));
+        });
+    return new HttpCaller(address, software, caller, shard, open);
+  }
+
+  static byte[] writeFailure(HttpProblemException problem) {
+    return new ByteWriter()
+        .int16(problem.statusCode())
+        .text(problem.code())
+        .text(problem.detail())
+        .text(problem.hint())
+        .toArray();
+  }
+
+  /** Returns the exception that a local shard would have thrown. */
+  static RuntimeException readFailure(ByteReader in) {
+    HttpProblemException problem =
+        new HttpProblemException(in.uint16(), in.text(), in.text(), in.text());
+    return Arrays.stream(ErrorCode.values())
+        .filter(
+            code -> code.name().equals(problem.code()) && Statuses.of(code) == problem.statusCode())
+        .findFirst()
+        .<RuntimeException>map(code -> new BrokerException(code, problem.detail(), problem.hint()))
+        .orElse(problem);
+  }
+}

@@ -1,0 +1,85 @@
+package io.escrowmq.protocol.http.shard;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Resource;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A consumer's request for messages from any queue; see {@link PopRequest}.
+ *
+ * @param ordered whether the consumer asks for order; an ordered group always gets order
+ * @param pushed whether each message costs a credit of a push consumer
+ */
+public record ReceiveCall(
+    String group,
+    String topic,
+    int maxMessages,
+    long leaseMs,
+    long waitMs,
+    Optional<Subscription> filter,
+    boolean ordered,
+    String attemptId,
+    boolean pushed) {
+
+  /** Returns a request for the available messages, up to the given number. */
+  public ReceiveCall withoutWait(int messages) {
+    return new ReceiveCall(group, topic, messages, leaseMs, 0, filter, ordered, attemptId, pushed);
+  }
+
+  /** Returns a request that is equal for all consumers that wait for the same messages. */
+  public ReceiveCall asWatch(long watchMs) {
+    return new ReceiveCall(group, topic, 1, 1, watchMs, filter, ordered, "", false);
+  }
+
+  CompletionStage<LeasedBatch> pop(ShardEndpoint shard, HttpCaller caller) {
+    return caller
+        .services()
+        .consuming()
+        .popping()
+        .pop(toPop(caller))
+        .thenApply(answer -> {
+          LeasedBatch batch = LeasedBatch.of(caller.services().identity().name(), answer);
+          if (pushed) {
+            batch
+                .deliveries()
+                .forEach(it -> shard.credits().spend(group, it, Duration.ofMillis(leaseMs)));
+          }
+          return batch;
+        });
+  }
+
+  PopRequest toPop(HttpCaller caller) {
+    BrokerServices services = caller.services();
+    // Without the permission, the pop itself gives the better error.
+    boolean inOrder =
+        ordered
+            || (services.authority().allows(new Need(Resource.group(group), Action.SUB))
+                && services
+                    .operations()
+                    .groups()
+                    .find(group)
+                    .filter(GroupConfig::ordered)
+                    .isPresent());
+    return new PopRequest(
+        caller,
+        group,
+        topic,
+        PopRequest.ANY_QUEUE,
+        QueueStride.ALL,
+        maxMessages,
+        leaseMs,
+        waitMs,
+        false,
+        filter,
+        inOrder,
+        attemptId);
+  }
+}

@@ -1,0 +1,149 @@
+package io.escrowmq.protocol.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
+import io.escrowmq.spi.protocol.cluster.TopicPlacement;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.TimeSource;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Three brokers with their own ports, and the cluster-wide ports of two servers: one has shard 0,
+ * and the other has no shard.
+ */
+final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
+
+  final List<HttpFixture> shards = new ArrayList<>();
+  final ProtocolServer withShard;
+  final ProtocolServer withoutShard;
+
+  private final Map<String, TopicLayout> layouts = new ConcurrentHashMap<>();
+  private final List<ProtocolServer> listeners = new ArrayList<>();
+  private final Map<String, String> options = new HashMap<>(Map.of("port", "0"));
+
+  HttpClusterFixture(BrokerSettings settings, Map<String, String> moreOptions) {
+    options.putAll(moreOptions);
+    HttpProtocolProvider first = new HttpProtocolProvider();
+    for (String name : brokers()) {
+      shards.add(
+          new HttpFixture(
+              settings.withName(name),
+              options,
+              TimeSource.system(),
+              shards.isEmpty() ? first : new HttpProtocolProvider(),
+              broker -> routes(broker, this)));
+    }
+    withShard = startServer(first, this);
+    withoutShard = startServer(new HttpProtocolProvider(), this);
+  }
+
+  /** Returns a view of an object in which one method has a fixed result. */
+  static <T> T overriding(Class<T> type, T object, String name, Object result) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) ->
+                method.getName().equals(name) ? result : method.invoke(object, arguments)));
+  }
+
+  private static Routes routes(BrokerServices broker, ShardDirectory directory) {
+    return overriding(Routes.class, Routes.ofOne(broker), "shardDirectory", Optional.of(directory));
+  }
+
+  /** Starts a cluster-wide port, which has the users of shard 0. */
+  ProtocolServer startServer(HttpProtocolProvider provider, ShardDirectory directory) {
+    BrokerServices services =
+        overriding(
+            BrokerServices.class, shards.getFirst().context.services(), "isNameServer", true);
+    return listen(
+        provider,
+        new ProtocolContext(services, routes(services, directory), TimeSource.system(), _ -> {}));
+  }
+
+  /** Serves a shard at a new port, as another server would. */
+  ProtocolServer takeOver(int shard) {
+    return listen(new HttpProtocolProvider(), shards.get(shard).context);
+  }
+
+  private ProtocolServer listen(HttpProtocolProvider provider, ProtocolContext context) {
+    listeners.add(provider.start(new ProtocolSettings("127.0.0.1", "127.0.0.1", options), context));
+    return listeners.getLast();
+  }
+
+  static InetSocketAddress addressOf(ProtocolServer server) {
+    return server.endpoints().get(HttpServer.ROLE);
+  }
+
+  /** Creates a topic with these numbers of queues on the shards. */
+  TopicLayout topic(String name, Integer... queues) {
+    TopicLayout layout = TopicLayout.first(List.of(queues));
+    layout
+        .shards()
+        .forEach(shard ->
+            shards.get(shard).broker.topics().createOrUpdate(TopicConfig.of(name, queues[shard])));
+    layouts.put(name, layout);
+    return layout;
+  }
+
+  @Override
+  public List<String> brokers() {
+    return List.of("b-0", "b-1", "b-2");
+  }
+
+  @Override
+  public boolean isCatalogActive() {
+    return true;
+  }
+
+  @Override
+  public Optional<InetSocketAddress> address(int shard, String protocol) {
+    return shards.get(shard).broker.identity().address(protocol);
+  }
+
+  @Override
+  public Optional<byte[]> key(int shard, String purpose) {
+    return Optional.of(purpose.getBytes(UTF_8));
+  }
+
+  @Override
+  public Optional<TopicPlacement> knownPlacement(String topic) {
+    return Optional.ofNullable(layouts.get(topic)).map(HttpClusterFixture::placementOf);
+  }
+
+  @Override
+  public TopicPlacement readPlacement(String topic) {
+    return placementOf(layouts.getOrDefault(topic, TopicLayout.first(List.of(8, 8, 8))));
+  }
+
+  private static TopicPlacement placementOf(TopicLayout layout) {
+    return new TopicPlacement(
+        layout,
+        Set.copyOf(layout.shards()),
+        text -> MessageProperties.find(text, PropertyNames.ORDERING_KEY));
+  }
+
+  @Override
+  public void close() {
+    listeners.forEach(ProtocolServer::close);
+    shards.forEach(HttpFixture::close);
+  }
+}
