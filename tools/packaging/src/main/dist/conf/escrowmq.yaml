@@ -274,7 +274,7 @@
 
 # Serves clients of the protocol http.
 #escrowmq.http.enabled: true
-# Port for HTTP applications; 0 picks a free one. If it is not set and another program uses 8082, the server starts without HTTP and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards, HTTP is off until it is set; each broker then uses the next port.
+# Port for HTTP applications; 0 picks a free one. If it is not set and another program uses 8082, the server starts without HTTP and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards, HTTP is off until it is set; each broker then uses the next port. With shards, this port serves the whole cluster.
 #escrowmq.http.port: 8082
 # off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless TLS is enforced, the port is reachable only from this machine, see allow-insecure-bind. Default: enforced with a certificate, else off.
 #escrowmq.http.tls:

@@ -13,8 +13,11 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.tx.moves.MovedTransactionCleaner;
+import io.escrowmq.tx.moves.MovedTransactionRows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,28 @@ final class JointSendingTest {
       assertThat(get(target.view(id, "producers")).state()).isEqualTo("OPEN");
       assertThat(get(target.moves().move(id, "producers", 0)).move()).isEmpty();
     }
+  }
+
+  @Test
+  void aMoveIsRememberedAsLongAsADecision() {
+    List<String> ids = List.of(open("reused"), open("forgotten"));
+    ids.forEach(id -> get(joint().moves().move(id, "producers", 1)));
+    MovedTransactionCleaner cleaner = new MovedTransactionCleaner(fixture.storage);
+    get(cleaner.cleanUp(fixture.time.nowMs()));
+    assertThat(get(joint().moves().locate(ids.getFirst(), "producers")).move()).isPresent();
+    fixture.time.advance(Duration.ofDays(8));
+    fixture.storage.maintenance().retain();
+
+    end(open("reused"), Decision.ROLLBACK);
+    assertThat(get(joint().view(ids.getFirst(), "producers")).state()).isEqualTo("ROLLED_BACK");
+    get(cleaner.cleanUp(fixture.time.nowMs()));
+
+    assertThat(
+            fixture
+                .storage
+                .tables()
+                .scan(MovedTransactionRows.TABLE, Bytes.EMPTY, Optional.empty(), 1))
+        .isEmpty();
   }
 
   @Test

@@ -25,6 +25,8 @@ public @interface AnsweredBy {
     THIS_SERVER,
     /** The receiving server, which combines the data of all brokers. */
     THIS_SERVER_FOR_ALL,
+    /** The only broker, or else the brokers that the controller calls from the receiving server. */
+    CHOSEN_BY_CONTROLLER,
     /** The broker that the request names. Without a name, {@link MergedBy} combines all brokers. */
     ONE_BROKER,
     /** Any broker, because all have the same data. */

@@ -77,7 +77,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       case THIS_SERVER -> chain.doFilter(request, response);
       case FIRST_BROKER ->
           routeToBroker(cluster, cluster.brokerOf(0), route, request, response, chain);
-      case THIS_SERVER_FOR_ALL, ONE_BROKER, ANY_BROKER, EACH_BROKER -> {
+      case THIS_SERVER_FOR_ALL, CHOSEN_BY_CONTROLLER, ONE_BROKER, ANY_BROKER, EACH_BROKER -> {
         String broker = request.getParameter(BrokerResolver.BROKER);
         if (broker == null) {
           routeWithoutBroker(cluster, route, request, response, chain);
@@ -95,7 +95,9 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       HttpServletResponse response,
       FilterChain chain)
       throws ServletException, IOException {
-    if (route.answeredBy() == RouteTarget.THIS_SERVER_FOR_ALL) {
+    if (route.answeredBy() == RouteTarget.THIS_SERVER_FOR_ALL
+        || (route.answeredBy() == RouteTarget.CHOSEN_BY_CONTROLLER
+            && cluster.brokers().size() > 1)) {
       chain.doFilter(request, response);
     } else if (route.answeredBy() == RouteTarget.EACH_BROKER) {
       write(

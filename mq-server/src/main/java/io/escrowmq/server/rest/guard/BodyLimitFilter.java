@@ -40,7 +40,8 @@ final class BodyLimitFilter extends OncePerRequestFilter {
   static final long MAX_MESSAGE_BODY_BYTES = 25L << 20;
 
   private static final Pattern MESSAGE =
-      Pattern.compile("/api/v1/(((transactions|topics)/[^/]+/)?messages|configuration)");
+      Pattern.compile(
+          "/api/v1/(((transactions|topics)/[^/]+/)?messages|transactions/peer-calls|configuration)");
 
   private static final long HEAP_DIVISOR = 16;
 

@@ -4,12 +4,20 @@ import io.escrowmq.http.api.AddMessageRequest;
 import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.http.api.TransactionHandlers.EndRequest;
 import io.escrowmq.http.api.TransactionHandlers.EndResponse;
+import io.escrowmq.http.api.routing.PeerJson;
+import io.escrowmq.http.api.routing.TransactionCall;
+import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +37,10 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @ForApplications
+@AnsweredBy(AnsweredBy.RouteTarget.CHOSEN_BY_CONTROLLER)
 @RequestMapping("/api/v1/transactions")
-record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
+record TransactionWriteController(
+    BrokerResolver brokers, TransactionDispatcher dispatcher, TimeSource time) {
 
   /**
    * The timeout for the store's response. It is shorter than {@code
@@ -49,7 +59,8 @@ record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
   @PostMapping
   ResponseEntity<TransactionHandlers.OpenResponse> open(
       @RequestBody TransactionHandlers.OpenRequest request) {
-    TransactionHandlers.OpenResponse opened = await(brokers.transactions().open(request));
+    TransactionHandlers.OpenResponse opened =
+        await(dispatcher.run(new TransactionCall.Open(request)));
     return ResponseEntity.status(opened.statusCode()).body(opened);
   }
 
@@ -58,25 +69,44 @@ record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
   TransactionHandlers.AddResponse add(
       @PathVariable String id, @RequestBody AddMessageRequest request) {
     return await(
-        brokers.transactions().add(id, request, brokers.caller().traceHeaders(), time.nowMs()));
+        dispatcher.run(
+            new TransactionCall.Add(
+                id, request, brokers.caller().traceHeaders(), time.nowMs(), Optional.empty())));
   }
 
   /** Commits the transaction, which makes its messages visible. */
   @PostMapping("/{id}/commit")
   EndResponse commit(@PathVariable String id, @RequestBody EndRequest request) {
-    return await(brokers.transactions().commit(id, request));
+    return await(dispatcher.run(new TransactionCall.End(id, true, request)));
   }
 
   /** Rolls the transaction back, which discards its messages. */
   @PostMapping("/{id}/rollback")
   EndResponse rollback(@PathVariable String id, @RequestBody EndRequest request) {
-    return await(brokers.transactions().rollback(id, request));
+    return await(dispatcher.run(new TransactionCall.End(id, false, request)));
   }
 
   /** Lists the messages of an open transaction. */
   @GetMapping("/{id}/messages")
   JointServices.View messages(@PathVariable String id, GroupQuery query) {
-    return await(brokers.transactions().messages(id, query.group()));
+    return await(dispatcher.run(new TransactionCall.Messages(id, query.group())));
+  }
+
+  /**
+   * Runs a step of a transaction that another server of the cluster routes. Clients are refused.
+   */
+  @PostMapping("/peer-calls")
+  @AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
+  Object peerCall(@RequestBody Map<String, Object> call) {
+    // The route is never forwarded, because the forwarding server would vouch for any client.
+    if (!Boolean.TRUE.equals(brokers.request().getAttribute(RestCaller.FROM_PEER))) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "only the servers of a cluster may call this route",
+          "Use the other routes of /api/v1/transactions. If a server has sent the request, synchronize the servers' clocks.");
+    }
+    TransactionCall<?> parsed = PeerJson.read(PeerJson.write(call), TransactionCall.class);
+    return await(parsed.run(brokers.transactions()));
   }
 
   private static <T> T await(CompletionStage<T> stage) {
