@@ -12,13 +12,17 @@ import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
+import io.escrowmq.broker.operating.AclCatalogTable;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
 import io.escrowmq.broker.operating.BrokerTransactionAdmin;
 import io.escrowmq.broker.operating.CheckRulesAdmin;
+import io.escrowmq.broker.operating.CheckRulesCatalogTable;
 import io.escrowmq.broker.operating.StoredValues;
+import io.escrowmq.broker.operating.UserCatalogTable;
 import io.escrowmq.broker.operating.UserTable;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
+import io.escrowmq.broker.quotas.QuotaCatalogTable;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.runtime.AppendPoller;
 import io.escrowmq.broker.runtime.BrokerFeature;
@@ -124,7 +128,8 @@ final class BrokerComponents {
             deviceSupport,
             core.topicManager().layouts(),
             reading.checks.resizeGate(),
-            core.quotas().manager());
+            core.quotas().manager(),
+            core.catalog());
     queueWatchers =
         features.stream()
             .filter(BrokerFeature.QueueWatcher.class::isInstance)
@@ -229,6 +234,14 @@ final class BrokerComponents {
             sending.redelivery,
             reading.pullService,
             streams.engine::requireNotStreamGroup);
+    core.catalog().register(directory.catalogTables());
+    core.catalog()
+        .register(
+            List.of(
+                new UserCatalogTable(core.authority()),
+                new AclCatalogTable(core.authority()),
+                new QuotaCatalogTable(core.quotas()),
+                new CheckRulesCatalogTable(core.coordinator().rules(), core.runtime().time())));
     BrokerMessageAdmin messages = messageAdmin(directory);
     return new BrokerOperations(
         directory,
@@ -304,6 +317,9 @@ final class BrokerComponents {
 
   void start() {
     features.forEach(BrokerFeature::loadState);
+    // Retention starts afterwards, because the catalog may have lengthened it.
+    core.catalog().open();
+    core.admissionControl().serveOnceCaughtUp(core.catalog()::isCaughtUp);
     BrokerRuntime runtime = core.runtime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
@@ -333,7 +349,10 @@ final class BrokerComponents {
     periodicTaskRunner.nowAndEvery(
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",
-        core.authority().userTable()::applyKeys);
+        () -> {
+          core.authority().userTable().applyKeys();
+          core.catalog().rewriteSecrets();
+        });
     periodicTaskRunner.every(
         TopicLayouts.UPDATE_INTERVAL_MS,
         "updating resized topics",

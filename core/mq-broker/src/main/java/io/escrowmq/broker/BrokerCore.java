@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.delays.DelayRescheduler;
 import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
@@ -71,7 +72,8 @@ public record BrokerCore(
     UnreadMessageTracker unread,
     StoreRewinds rewinds,
     StoredHistory history,
-    StoredQuotas quotas) {
+    StoredQuotas quotas,
+    ClusterCatalog catalog) {
 
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
@@ -135,7 +137,8 @@ public record BrokerCore(
             new TopicSizes(storage)),
         new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
         new StoredHistory(storage, retentionClock),
-        new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention));
+        new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention),
+        new ClusterCatalog(writes, runtime, topicManager, audit, random));
   }
 
   private static MembershipService.Registry registry(

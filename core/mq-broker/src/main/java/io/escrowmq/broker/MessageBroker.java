@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
@@ -278,6 +279,10 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    */
   public LinkFeature linkFeature() {
     return components.links;
+  }
+
+  public ClusterCatalog catalog() {
+    return components.core.catalog();
   }
 
   @Override

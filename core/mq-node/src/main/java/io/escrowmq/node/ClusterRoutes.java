@@ -86,6 +86,10 @@ final class ClusterRoutes implements Routes {
     this.local = local;
   }
 
+  ClusterView view() {
+    return view.get();
+  }
+
   /** Returns the last known owner of each shard. */
   List<ShardState> shards() {
     return view.get().shards();

@@ -2,6 +2,8 @@ package io.escrowmq.node;
 
 import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.broker.catalog.CatalogReader;
+import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -54,6 +56,7 @@ public final class ClusterServer implements RunningServer {
   private final SharedStore store;
   private final ShardLeaseManager leaseManager;
   private final ClusterRoutes routes;
+  private final ServerCatalog catalog;
   private final NameServerServices nameServerServices;
   private final ShardNodeOpener shardNodeOpener;
 
@@ -82,6 +85,12 @@ public final class ClusterServer implements RunningServer {
     this.protocols = ProviderRegistry.installed().protocols();
     this.leaseManager =
         new ShardLeaseManager(cluster, store, context.time(), background, this::openShard);
+    this.catalog =
+        new ServerCatalog(
+            store,
+            context.time(),
+            tables -> ClusterAuthority.load(tables, settings.broker(), context.time()),
+            () -> localNodes().findAny().isPresent());
     this.routes =
         new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
     this.shardNodeOpener =
@@ -95,7 +104,7 @@ public final class ClusterServer implements RunningServer {
             new SharedSettingsCheck(cluster.serverName(), this::isAlive));
     this.nameServerServices =
         NameServerServices.of(
-            this::identity, routes, settings.broker().security(), this::localAuthorities);
+            this::identity, routes, settings.broker().security(), this::localAuthorities, catalog);
   }
 
   /**
@@ -146,6 +155,8 @@ public final class ClusterServer implements RunningServer {
   }
 
   private void listen(BackgroundWork background) {
+    catalog.poll();
+    Thread _ = background.startThread("catalog-reader", catalog::run);
     NodeBootstrap bootstrap =
         new NodeBootstrap(settings.withProtocols(cluster.nameServerOptions()), context);
     DevicePlace devices =
@@ -169,6 +180,7 @@ public final class ClusterServer implements RunningServer {
           StartupRetry.run(() -> leaseManager.start(address));
           return leaseManager;
         });
+    catalog.poll();
     RuntimeException failure = leaseManager.openFailure();
     if (failure != null && leaseManager.owned().isEmpty()) {
       throw failure;
@@ -288,6 +300,10 @@ public final class ClusterServer implements RunningServer {
         .filter(shard -> brokerOf(shard.shard()).equals(broker))
         .findFirst()
         .flatMap(shard -> ServerSecret.derived(store.tables(shard.shard()), purpose));
+  }
+
+  public CatalogReader catalog() {
+    return catalog.reader();
   }
 
   public String serverName() {
@@ -466,6 +482,7 @@ public final class ClusterServer implements RunningServer {
     leaseManager.unreadableShards().close();
     leaseManager.stop(settings.shutdownGrace());
     nameServerProtocols.forEach(protocol -> protocol.server().close());
+    catalog.close();
     store.close();
   }
 }

@@ -1,9 +1,11 @@
 package io.escrowmq.node;
 
+import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The last known state of the cluster. {@code error} is the reason why the state could not be
@@ -26,5 +28,13 @@ record ClusterView(
     return !failure.remedy().isEmpty()
         ? new ClusterView(shards, servers, reason, failure.remedy())
         : new ClusterView(shards, servers, reason);
+  }
+
+  /** Whether every live server, and every holder of a current lease, follows the catalog. */
+  boolean areServersUpgraded() {
+    return Stream.concat(
+            servers.stream().map(ServerState::name),
+            shards.stream().filter(ShardState::current).map(ShardState::server))
+        .allMatch(ServerCatalog::isUpgraded);
   }
 }

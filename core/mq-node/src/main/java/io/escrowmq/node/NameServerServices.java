@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -35,15 +36,13 @@ record NameServerServices(
     Authority authority)
     implements BrokerServices {
 
-  /**
-   * Creates the services. The users of the locally served brokers may also log in to the name
-   * server.
-   */
+  /** Creates the services. All users of the cluster may log in to the name server. */
   static NameServerServices of(
       Supplier<BrokerIdentity> identity,
       ClusterRoutes routes,
       SecuritySettings security,
-      Supplier<List<Authority>> localAuthorities) {
+      Supplier<List<Authority>> localAuthorities,
+      ServerCatalog catalog) {
     BrokerRequestRejector rejector = new BrokerRequestRejector(routes::shards, routes::group);
     return new NameServerServices(
         identity,
@@ -53,7 +52,7 @@ record NameServerServices(
         rejector.groups(),
         rejector.refusing(OffsetServices.class),
         rejector.operations(),
-        new ClusterAuthority(security, localAuthorities, rejector));
+        new ClusterAuthority(security, localAuthorities, catalog, rejector));
   }
 
   @Override

@@ -292,6 +292,7 @@ final class NodeBootstrap {
               nodeEnvironment);
 
       started.push(broker);
+      broker.catalog().awaitActivation();
       return broker;
     } catch (EncryptionKeyException e) {
       throw missingKey(e);

@@ -50,4 +50,9 @@ final class SharedStorePeers implements PeerShards {
   public Registration onSignal(String subject, Runnable listener) {
     return signals.register(self, subject, listener);
   }
+
+  @Override
+  public boolean areServersUpgraded() {
+    return routes.view().areServersUpgraded();
+  }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -33,6 +34,8 @@ public record StoreFeatures(Map<String, String> descriptions) {
   public static final StoreFeatures CURRENT =
       new StoreFeatures(
           Map.of(
+              ClusterCatalog.FEATURE_TABLE,
+              "the catalog of a cluster with several shards",
               MovedTransactionRows.TABLE,
               "transactions that have moved between shards",
               "topic-layouts",

@@ -131,26 +131,7 @@ public final class CheckRuleRegistry {
   public void put(
       Scope scope, String name, Rules overrides, String operator, ExtraMutations extra) {
     Key key = new Key(scope, name);
-    if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
-      throw new IllegalArgumentException(
-          "the name must have 1 to " + MAX_NAME_LENGTH + " characters: " + name);
-    }
-    if (scope == Scope.TOPIC && overrides.onGiveUp().isPresent()) {
-      throw new IllegalArgumentException(
-          "onGiveUp can be set only for a producer group, not for topic " + name);
-    }
-    if (parksOnly && wantsRollBacks(overrides)) {
-      throw new IllegalArgumentException(
-          "rules cannot roll transactions back while the four-eyes rule"
-              + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets"
-              + " such a rule would decide alone. Keep onGiveUp=park, and have two operators"
-              + " decide the parked transactions");
-    }
-    if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
-      throw new IllegalArgumentException(
-          "at most " + MAX_ENTRIES + " groups and topics can have their own rules");
-    }
-    CheckRules _ = cluster.changedBy(overrides);
+    validate(scope, name, overrides);
     change(key, Optional.of(overrides), operator, extra);
     log.info(
         "Check rules of {} {} were set by {}: {}",
@@ -177,6 +158,53 @@ public final class CheckRuleRegistry {
   /** Writes the row and its audit record. Returns false if there is nothing to remove. */
   private boolean change(
       Key key, Optional<Rules> overrides, String operator, ExtraMutations extra) {
+    return write(
+        key,
+        overrides,
+        (before, after) -> {
+          List<Mutation> records = new ArrayList<>();
+          records.add(
+              AuditTrail.ruleChange(
+                  new AuditTrail.RuleChange(key.scope(), key.name(), before, after, operator),
+                  time.nowMs()));
+          records.addAll(extra.of(before, after));
+          return records;
+        });
+  }
+
+  /** Throws the exception that {@link #put} would throw. */
+  public void validate(Scope scope, String name, Rules overrides) {
+    Key key = new Key(scope, name);
+    if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          "the name must have 1 to " + MAX_NAME_LENGTH + " characters: " + name);
+    }
+    if (scope == Scope.TOPIC && overrides.onGiveUp().isPresent()) {
+      throw new IllegalArgumentException(
+          "onGiveUp can be set only for a producer group, not for topic " + name);
+    }
+    if (parksOnly && wantsRollBacks(overrides)) {
+      throw new IllegalArgumentException(
+          "rules cannot roll transactions back while the four-eyes rule"
+              + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets"
+              + " such a rule would decide alone. Keep onGiveUp=park, and have two operators"
+              + " decide the parked transactions");
+    }
+    if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
+      throw new IllegalArgumentException(
+          "at most " + MAX_ENTRIES + " groups and topics can have their own rules");
+    }
+    CheckRules _ = cluster.changedBy(overrides);
+  }
+
+  /** Stores a change that the caller has validated and audited. Blocks. */
+  public void apply(Scope scope, String name, Optional<Rules> overrides) {
+    Key key = new Key(scope, name);
+    write(key, overrides, (_, _) -> List.of());
+    overrides.ifPresent(it -> warnIfUnsafe(key, it));
+  }
+
+  private boolean write(Key key, Optional<Rules> overrides, ExtraMutations extra) {
     changing.lock();
     try {
       Optional<Rules> before = Optional.ofNullable(changes.get(key));
@@ -187,17 +215,10 @@ public final class CheckRuleRegistry {
           overrides.isPresent()
               ? new Mutation.Put(TABLE, key.bytes(), CheckRulesCodec.encode(overrides.get()))
               : new Mutation.Delete(TABLE, key.bytes());
-      Mutation record =
-          AuditTrail.ruleChange(
-              new AuditTrail.RuleChange(
-                  key.scope(), key.name(), json(before), json(overrides), operator),
-              time.nowMs());
+
       WriteBatch batch =
-          WriteBatch.builder()
-              .add(row)
-              .add(record)
-              .addAll(extra.of(json(before), json(overrides)))
-              .build();
+          WriteBatch.builder().add(row).addAll(extra.of(json(before), json(overrides))).build();
+
       return Receipts.follow(
               storage.write(batch),
               _ -> {

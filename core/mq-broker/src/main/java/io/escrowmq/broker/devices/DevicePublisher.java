@@ -160,7 +160,9 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
   CompletionStage<Boolean> publishEvent(SendRequest request) {
     TopicConfig found = topics.find(request.topic());
     CompletionStage<TopicConfig> topic =
-        found == null ? topics.ensure(request.topic()) : CompletableFuture.completedFuture(found);
+        found == null
+            ? topics.ensureForDevices(request.topic())
+            : CompletableFuture.completedFuture(found);
     DeviceSend send = new DeviceSend(request, false, List.of());
     return BrokerExceptions.unwrapped(
         topic.thenCompose(it -> store(admit(request, "", it), "", "", send)));

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class JobTable implements JobAdmin {
+  public static final String TABLE = JobCodec.TABLE;
+
   private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
 
   /**

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.catalog.CatalogTable;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.DeliveryTracker;
@@ -132,24 +133,39 @@ public final class BrokerGroupDirectory implements GroupDirectory {
 
   @Override
   public void delete(String consumerGroup, boolean withOffsets) {
-    requireNoLink(consumerGroup);
-    requireNotStream.accept(consumerGroup);
+    requireChangeable(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
       StoreWrites.thenFinish(
           () -> registry.table().remove(consumerGroup),
-          () -> deleteData(consumerGroup, withOffsets));
+          () -> deleteData(consumerGroup, withOffsets, topics::delete));
     } else if (withOffsets) {
       BrokerExceptions.run(() -> offsets.delete(consumerGroup));
     }
   }
 
-  private void deleteData(String consumerGroup, boolean withOffsets) {
+  void requireChangeable(String consumerGroup) {
+    requireNoLink(consumerGroup);
+    requireNotStream.accept(consumerGroup);
+  }
+
+  /** Returns the catalog's tables of groups and their settings. */
+  public List<CatalogTable<?>> catalogTables() {
+    GroupTable groups = registry.table();
+    return List.of(
+        new GroupCatalogTable(this, groups, topics, time),
+        new PauseCatalogTable(this, groups.pauses(), pulls.changes()::resumed),
+        new ReadBanCatalogTable(groups.bans()),
+        new RequestModeCatalogTable(storage));
+  }
+
+  void deleteData(
+      String consumerGroup, boolean withOffsets, java.util.function.Consumer<String> deleteTopic) {
     registry.table().removeRestrictions(consumerGroup);
     topics.list().stream()
         .map(TopicConfig::name)
         .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(consumerGroup))
-        .forEach(topics::delete);
-    topics.delete(TopicNames.deadLetterOf(consumerGroup));
+        .forEach(deleteTopic);
+    deleteTopic.accept(TopicNames.deadLetterOf(consumerGroup));
     BrokerExceptions.run(() -> new ResendRetention(storage, topics).onGroupDeleted(consumerGroup));
     redelivery.sendBacks().forget(consumerGroup);
     if (withOffsets) {

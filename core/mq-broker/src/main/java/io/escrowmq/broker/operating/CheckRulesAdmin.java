@@ -42,10 +42,7 @@ public final class CheckRulesAdmin implements CheckRulesDesk {
   public void put(Scope scope, String name, Rules rules, String operator) {
     checked(() -> {
       admissionControl.checkOpen();
-      switch (scope) {
-        case GROUP -> TopicNames.checkGroup(name);
-        case TOPIC -> TopicNames.requireLegal("topic", name);
-      }
+      checkName(scope, name);
       registry.put(scope, name, rules, operator, record("rules.set", scope, name));
       return true;
     });
@@ -69,8 +66,15 @@ public final class CheckRulesAdmin implements CheckRulesDesk {
                 AuditJson.read(after)));
   }
 
-  private static boolean checked(Supplier<Boolean> call) {
+  static boolean checked(Supplier<Boolean> call) {
     return BrokerExceptions.translate(
         call, "See docs/transactions.md for the rules and their ranges.");
+  }
+
+  static void checkName(Scope scope, String name) {
+    switch (scope) {
+      case GROUP -> TopicNames.checkGroup(name);
+      case TOPIC -> TopicNames.requireLegal("topic", name);
+    }
   }
 }

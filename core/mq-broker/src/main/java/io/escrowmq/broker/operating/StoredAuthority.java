@@ -2,8 +2,10 @@ package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.jobs.JobTable;
 import io.escrowmq.broker.masking.BodyAccessPolicy;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -13,9 +15,7 @@ import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Acls;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.BodyAccess;
-import io.escrowmq.spi.protocol.security.EntryValidator;
 import io.escrowmq.spi.protocol.security.ExternalNames;
-import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -23,16 +23,16 @@ import io.escrowmq.spi.protocol.security.Users;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.RandomBytesSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +48,7 @@ public final class StoredAuthority implements Authority {
 
   private final SecuritySettings settings;
   private final boolean fourEyes;
+  private final Storage storage;
   private final StoredAuditLog audit;
   private final UserTable userTable;
   private final JobTable jobTable;
@@ -78,6 +79,7 @@ public final class StoredAuthority implements Authority {
 
     this.settings = settings;
     this.fourEyes = fourEyes;
+    this.storage = storage;
     this.audit = audit;
     this.bodies = new BodyAccessPolicy(this, settings.maskedFields(), audit, time);
     this.jobTable = new JobTable(storage, audit);
@@ -201,12 +203,7 @@ public final class StoredAuthority implements Authority {
               "user " + user.name() + " already exists",
               "Change it (./mq user update), or choose another name.");
         }
-        if (users.size() >= User.MAX_USERS) {
-          throw new BrokerException(
-              ErrorCode.INVALID_PARAMETER,
-              "the limit of " + User.MAX_USERS + " users has been reached",
-              "Delete users that are no longer needed.");
-        }
+        requireRoomForUser();
         check(user);
         write(user);
         LOG.info("{} user {} created", user.type().label(), user.name());
@@ -316,18 +313,7 @@ public final class StoredAuthority implements Authority {
     public void validate(Acl acl) {
       synchronized (StoredAuthority.this) {
         requireSubject(acl.user());
-        checkNewEntries(acl);
-        Bytes value = AclCodec.value(acl);
-        if (value.size() > Tables.MAX_VALUE_BYTES) {
-          throw new BrokerException(
-              ErrorCode.INVALID_PARAMETER,
-              "the access control list of "
-                  + acl.user()
-                  + " is too large: it would take "
-                  + value.size()
-                  + " bytes",
-              "Use patterns (Topic:orders-*) instead of single names.");
-        }
+        AclValidator.check(acls.getOrDefault(acl.user(), Acl.empty(acl.user())), acl);
       }
     }
 
@@ -335,33 +321,68 @@ public final class StoredAuthority implements Authority {
     public void put(Acl acl) {
       synchronized (StoredAuthority.this) {
         validate(acl);
-        Bytes value = AclCodec.value(acl);
-        Bytes key = AclCodec.key(acl.user());
-        audit.writeWithRecord(
-            acl.isEmpty()
-                ? new Mutation.Delete(AclCodec.TABLE, key)
-                : new Mutation.Put(AclCodec.TABLE, key, value),
-            "rights.update",
-            acl.user(),
-            AuditDescriptions.of(acls.get(acl.user())),
-            AuditDescriptions.of(acl),
-            () -> {
-              if (acl.isEmpty()) {
-                acls.remove(acl.user());
-              } else {
-                acls.put(acl.user(), acl);
-              }
-              refreshPrincipal(acl.user());
-            });
-        LOG.info(
-            "access control list of user {} changed: {} entries",
-            acl.user(),
-            acl.custom().size() + acl.defaults().size());
+        store(
+            acl,
+            List.of(
+                audit.record(
+                    "rights.update",
+                    acl.user(),
+                    AuditDescriptions.of(acls.get(acl.user())),
+                    AuditDescriptions.of(acl))));
       }
     }
   }
 
-  private void requireSubject(String name) {
+  synchronized void store(Acl acl, List<Mutation> record) {
+    Optional<Bytes> row = Optional.of(acl).filter(it -> !it.isEmpty()).map(AclCodec::value);
+    StoreWrites.atomic(
+        storage,
+        WriteBatch.builder().add(CatalogKind.ACL.mutation(acl.user(), row)).addAll(record).build(),
+        () -> {
+          acls.compute(acl.user(), (_, _) -> acl.isEmpty() ? null : acl);
+          refreshPrincipal(acl.user());
+        });
+    LOG.info(
+        "access control list of user {} changed: {} entries",
+        acl.user(),
+        acl.custom().size() + acl.defaults().size());
+  }
+
+  /**
+   * Stores or deletes a user's row for the catalog. The configured administrator stays in force.
+   */
+  synchronized void applyUser(String name, Optional<Bytes> row) {
+    Consumer<Optional<User>> publish =
+        stored -> {
+          users.compute(
+              name,
+              (_, _) ->
+                  settings
+                      .administrator()
+                      .filter(it -> it.name().equals(name))
+                      .or(() -> stored)
+                      .orElse(null));
+          refreshPrincipal(name);
+        };
+    if (row.isPresent()) {
+      userTable.putRow(
+          new TableRow(UserCodec.key(name), row.get(), 1), it -> publish.accept(Optional.of(it)));
+    } else {
+      userTable.delete(name, WriteBatch.builder(), () -> publish.accept(Optional.empty()));
+    }
+    LOG.info("user {} {}", name, row.isPresent() ? "stored" : "deleted");
+  }
+
+  void requireRoomForUser() {
+    if (users.size() >= User.MAX_USERS) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the limit of " + User.MAX_USERS + " users has been reached",
+          "Delete users that are no longer needed.");
+    }
+  }
+
+  void requireSubject(String name) {
     if (users.containsKey(name) || acls.containsKey(name) || name.equals(Acl.ALL_DEVICES)) {
       return;
     }
@@ -378,26 +399,7 @@ public final class StoredAuthority implements Authority {
     }
   }
 
-  /**
-   * Validates the entries that are not stored yet. Stored entries are skipped, so that an invalid
-   * stored entry does not block changes to other entries.
-   */
-  private void checkNewEntries(Acl acl) {
-    Acl before = acls.getOrDefault(acl.user(), new Acl(acl.user(), List.of(), List.of()));
-    for (Acl.Policy policy : Acl.Policy.values()) {
-      Set<PolicyEntry> stored = Set.copyOf(before.entries(policy));
-      acl.entries(policy).stream()
-          .filter(entry -> !stored.contains(entry))
-          .flatMap(entry -> EntryValidator.problemOf(acl.user(), entry).stream())
-          .findFirst()
-          .ifPresent(problem -> {
-            throw new BrokerException(
-                ErrorCode.INVALID_PARAMETER, problem.cause(), problem.remedy());
-          });
-    }
-  }
-
-  private void requireStored(String name) {
+  void requireStored(String name) {
     if (settings.administrator().filter(admin -> admin.name().equals(name)).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
@@ -408,7 +410,7 @@ public final class StoredAuthority implements Authority {
     }
   }
 
-  private static void check(User user) {
+  static void check(User user) {
     if (!User.isValidName(user.name())) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,

@@ -69,10 +69,8 @@ public final class StoredRequestModes implements RequestModes {
     }
     topics.require(mode.topic());
     groups.ensure(mode.consumerGroup(), topics);
-    ByteBuffer value = ByteBuffer.allocate(1 + Integer.BYTES);
-    value.put(mode.pops() ? POPS : PULLS).putInt(mode.sharedQueues());
-    Mutation put =
-        new Mutation.Put(TABLE, key(mode.consumerGroup(), mode.topic()), Bytes.wrap(value.array()));
+
+    Mutation put = new Mutation.Put(TABLE, key(mode.consumerGroup(), mode.topic()), encode(mode));
     Map<String, Object> before =
         find(mode.consumerGroup(), mode.topic())
             .map(StoredRequestModes::described)
@@ -85,7 +83,7 @@ public final class StoredRequestModes implements RequestModes {
         mode.topic());
   }
 
-  private static Map<String, Object> described(Mode mode) {
+  static Map<String, Object> described(Mode mode) {
     return new TreeMap<>(
         Map.of("topic", mode.topic(), "pops", mode.pops(), "sharedQueues", mode.sharedQueues()));
   }
@@ -94,11 +92,17 @@ public final class StoredRequestModes implements RequestModes {
     return Bytes.utf8(topic + SEPARATOR + group);
   }
 
-  private static Mode decode(TableRow row) {
+  static Mode decode(TableRow row) {
     String key = row.key().asUtf8();
     int at = key.indexOf(SEPARATOR);
     ByteBuffer value = ByteBuffer.wrap(row.value().toArray());
     return new Mode(
         key.substring(at + 1), key.substring(0, at), value.get() == POPS, value.getInt());
+  }
+
+  static Bytes encode(Mode mode) {
+    ByteBuffer value = ByteBuffer.allocate(1 + Integer.BYTES);
+    value.put(mode.pops() ? POPS : PULLS).putInt(mode.sharedQueues());
+    return Bytes.wrap(value.array());
   }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,7 +123,45 @@ public final class UserTable {
     return new User(name, Secret.NONE, User.Type.NORMAL, User.Status.DISABLED);
   }
 
-  private Optional<User> decode(TableRow row) {
+  /** Returns the row's user, or one who cannot log in if the secret is unreadable. */
+  User decodeOrLock(TableRow row) {
+    return decode(row)
+        .orElseGet(() ->
+            reading.keys().lost().contains(EncryptedUserCodec.keyId(row))
+                ? EncryptedUserCodec.decodeWithoutSecret(row)
+                : new User(
+                    row.key().asUtf8(), Secret.NONE, User.Type.NORMAL, User.Status.DISABLED));
+  }
+
+  /** Returns the row's value with the active key; unchanged if the secret is unreadable. */
+  Bytes withActiveKey(TableRow row) {
+    return EncryptedUserCodec.keyId(row).equals(reading.keys().active().id())
+        ? row.value()
+        : decode(row).map(this::encode).orElse(row.value());
+  }
+
+  /** Stores a row that another server may have encrypted. Throws if the key is missing. */
+  synchronized void putRow(TableRow row, Consumer<User> onApplied) {
+    if (decode(row).isEmpty()) {
+      applyKeys();
+      reading
+          .refusalOf(List.of(EncryptedUserCodec.keyId(row)))
+          .ifPresent(refusal -> {
+            throw refusal;
+          });
+    }
+    User user = decodeOrLock(row);
+    String keyId = decode(row).isPresent() ? reading.keys().active().id() : UNREADABLE;
+    StoreWrites.atomic(
+        storage,
+        WriteBatch.of(new Mutation.Put(UserCodec.TABLE, row.key(), withActiveKey(row))),
+        () -> {
+          keyIdByUser.put(user.name(), keyId);
+          onApplied.accept(user);
+        });
+  }
+
+  synchronized Optional<User> decode(TableRow row) {
     String keyId = EncryptedUserCodec.keyId(row);
     return keyId.equals(KeyRing.PLAINTEXT)
         ? Optional.of(UserCodec.decode(row))
@@ -153,16 +192,17 @@ public final class UserTable {
         });
   }
 
+  Bytes encode(User user) {
+    return reading
+        .keys()
+        .active()
+        .key()
+        .map(key -> EncryptedUserCodec.value(user, key, random.bytes(EncryptionKey.NONCE_BYTES)))
+        .orElseGet(() -> UserCodec.value(user));
+  }
+
   private Mutation row(User user) {
-    Bytes value =
-        reading
-            .keys()
-            .active()
-            .key()
-            .map(
-                key -> EncryptedUserCodec.value(user, key, random.bytes(EncryptionKey.NONCE_BYTES)))
-            .orElseGet(() -> UserCodec.value(user));
-    return new Mutation.Put(UserCodec.TABLE, UserCodec.key(user.name()), value);
+    return new Mutation.Put(UserCodec.TABLE, UserCodec.key(user.name()), encode(user));
   }
 
   /**

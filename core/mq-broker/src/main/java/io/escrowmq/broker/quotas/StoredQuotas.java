@@ -3,6 +3,7 @@ package io.escrowmq.broker.quotas;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.SenderContentionDetector;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -17,6 +18,7 @@ import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ public final class StoredQuotas implements QuotaAdmin {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredQuotas.class);
 
+  private final Storage storage;
   private final StoredAuditLog audit;
   private final TopicManager topics;
   private final boolean authenticates;
@@ -54,6 +57,7 @@ public final class StoredQuotas implements QuotaAdmin {
       BrokerRuntime runtime,
       SenderContentionDetector contention) {
 
+    this.storage = storage;
     this.audit = audit;
     this.topics = topics;
     this.authenticates = authenticates;
@@ -140,12 +144,17 @@ public final class StoredQuotas implements QuotaAdmin {
 
   private void write(Mutation change, String action, QuotaEntity entity, QuotaLimits after) {
     QuotaLimits before = quotas.getOrDefault(entity, QuotaLimits.NONE);
-    audit.writeWithRecord(
-        change,
-        action,
-        entity.text(),
-        describe(before),
-        describe(after),
+    store(
+        WriteBatch.of(
+            change, audit.record(action, entity.text(), describe(before), describe(after))),
+        entity,
+        after);
+  }
+
+  synchronized void store(WriteBatch batch, QuotaEntity entity, QuotaLimits after) {
+    StoreWrites.atomic(
+        storage,
+        batch,
         () -> {
           Map<QuotaEntity, QuotaLimits> changed = new TreeMap<>(quotas);
           changed.compute(entity, (_, _) -> after.isEmpty() ? null : after);
@@ -158,7 +167,7 @@ public final class StoredQuotas implements QuotaAdmin {
     manager.configure(quotas);
   }
 
-  private static Map<String, Object> describe(QuotaLimits limits) {
+  static Map<String, Object> describe(QuotaLimits limits) {
     Map<String, Object> fields = new TreeMap<>();
     limits
         .values()

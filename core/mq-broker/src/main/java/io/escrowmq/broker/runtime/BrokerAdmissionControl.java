@@ -20,6 +20,7 @@ public final class BrokerAdmissionControl implements BrokerFeature {
   private final BrokerCounters counters;
   private final SenderContentionDetector contention;
   private volatile boolean open = true;
+  private volatile BooleanSupplier caughtUp = () -> true;
   private volatile BooleanSupplier mayServe = () -> true;
 
   public BrokerAdmissionControl(
@@ -37,6 +38,12 @@ public final class BrokerAdmissionControl implements BrokerFeature {
           "the broker is shutting down",
           "Retry the request: clients fail over to another broker, or wait for this one to"
               + " restart.");
+    }
+    if (!caughtUp.getAsBoolean()) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "this broker has not applied the cluster's catalog yet",
+          "Retry the request. An added broker serves only once all servers are upgraded.");
     }
     if (!mayServe.getAsBoolean()) {
       throw new BrokerException(
@@ -117,5 +124,10 @@ public final class BrokerAdmissionControl implements BrokerFeature {
 
   public SenderContentionDetector contention() {
     return contention;
+  }
+
+  /** Serves only once the broker has the cluster's configuration. The condition must be fast. */
+  public void serveOnceCaughtUp(BooleanSupplier condition) {
+    caughtUp = condition;
   }
 }

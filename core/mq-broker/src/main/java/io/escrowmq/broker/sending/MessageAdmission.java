@@ -160,6 +160,7 @@ public final class MessageAdmission {
   }
 
   private CompletionStage<TopicConfig> create(SendRequest request) {
+    topicManager.requireNotPlacedElsewhere(request.topic());
     return topicManager.createForSend(
         request.topic(), request.defaultTopic(), request.defaultTopicQueues());
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -9,6 +10,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -24,16 +26,18 @@ public final class GroupPauses {
 
   private static final String TABLE = "paused-groups";
 
+  private final Storage storage;
   private final StoredAuditLog audit;
   private final TimeSource time;
   private final Map<String, Long> sinceMs = new ConcurrentHashMap<>();
 
   /** Loads all pauses. Blocks. */
   GroupPauses(Storage storage, StoredAuditLog audit, TimeSource time) {
+    this.storage = storage;
     this.audit = audit;
     this.time = time;
     for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
-      sinceMs.put(row.key().asUtf8(), ByteReader.ofRow("a pause", row.value().toArray()).int64());
+      sinceMs.put(row.key().asUtf8(), decode(row.value()));
     }
   }
 
@@ -53,13 +57,31 @@ public final class GroupPauses {
     long nowMs = time.nowMs();
     Bytes key = Bytes.utf8(group);
     audit.writeWithRecord(
-        paused
-            ? new Mutation.Put(TABLE, key, Bytes.wrap(new ByteWriter().int64(nowMs).toArray()))
-            : new Mutation.Delete(TABLE, key),
+        paused ? new Mutation.Put(TABLE, key, encode(nowMs)) : new Mutation.Delete(TABLE, key),
         paused ? "group.pause" : "group.resume",
         group,
         Map.of("paused", !paused),
         Map.of("paused", paused),
         () -> sinceMs.compute(group, (_, _) -> paused ? nowMs : null));
+  }
+
+  /** Stores or deletes a row for the catalog. Blocks. */
+  public synchronized void apply(String group, Optional<Bytes> row) {
+    Bytes key = Bytes.utf8(group);
+    StoreWrites.atomic(
+        storage,
+        WriteBatch.of(
+            row.isPresent()
+                ? new Mutation.Put(TABLE, key, row.get())
+                : new Mutation.Delete(TABLE, key)),
+        () -> sinceMs.compute(group, (_, _) -> row.map(GroupPauses::decode).orElse(null)));
+  }
+
+  public static Bytes encode(long sinceMs) {
+    return Bytes.wrap(new ByteWriter().int64(sinceMs).toArray());
+  }
+
+  public static long decode(Bytes row) {
+    return ByteReader.ofRow("a pause", row.toArray()).int64();
   }
 }

@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -145,8 +146,28 @@ public final class GroupTable {
       return;
     }
     requireUsable(group);
-    write(GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES), topicManager, List.of());
-    LOG.info("consumer group {} created", group);
+    // The lock keeps the defaults from replacing settings that arrive at the same time.
+    synchronized (this) {
+      if (!groups.containsKey(group)) {
+        write(
+            GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES),
+            topicManager,
+            topicManager.placement().marker(CreationMarker.ALL_SHARDS, TABLE, group));
+        LOG.info("consumer group {} created", group);
+      }
+    }
+  }
+
+  /** Stores or deletes a group's row for the catalog. Blocks. */
+  public synchronized void apply(
+      String name, Optional<GroupConfig> group, TopicManager topicManager) {
+    group.ifPresentOrElse(
+        it -> write(it, topicManager, List.of()),
+        () ->
+            StoreWrites.atomic(
+                storage,
+                WriteBatch.of(new Mutation.Delete(TABLE, GroupCodec.key(name))),
+                () -> groups.remove(name)));
   }
 
   /**
@@ -241,7 +262,8 @@ public final class GroupTable {
     LOG.info("consumer group {} deleted", group);
   }
 
-  private GroupConfig resolved(GroupConfig group) {
+  /** Fills in the broker's settings where the group has none of its own. */
+  public GroupConfig resolved(GroupConfig group) {
     return resolved(group, settings);
   }
 

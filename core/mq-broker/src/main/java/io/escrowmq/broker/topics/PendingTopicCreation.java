@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ final class PendingTopicCreation {
 
   private final TopicConfig topic;
   private final Object lock = new Object();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private List<CompletableFuture<TopicConfig>> waiting = new ArrayList<>();
   private boolean published;
   private @Nullable Throwable failure;
@@ -49,6 +51,7 @@ final class PendingTopicCreation {
         if (waiting.isEmpty()) {
           publish.run();
           published = true;
+          ended.complete(true);
           return;
         }
         batch = waiting;
@@ -63,9 +66,15 @@ final class PendingTopicCreation {
     synchronized (lock) {
       forget.run();
       failure = cause;
+      ended.complete(true);
       all = waiting;
       waiting = new ArrayList<>();
     }
     all.forEach(one -> one.completeExceptionally(cause));
+  }
+
+  /** Completes when the topic is visible to later sends, or its write has failed. */
+  CompletionStage<Boolean> ended() {
+    return ended;
   }
 }

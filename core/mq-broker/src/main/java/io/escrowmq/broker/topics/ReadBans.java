@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ReadBans {
 
   private static final String TABLE = "read-bans";
-  private static final Bytes BANNED = Bytes.wrap(new byte[] {1});
+  public static final Bytes BANNED = Bytes.wrap(new byte[] {1});
 
   private final Storage storage;
   private final StoredAuditLog audit;
@@ -52,11 +52,20 @@ public final class ReadBans {
 
   /** Adds or removes a ban for an operator. Blocks. */
   public void set(String group, String topic, boolean forbidden) {
+    write(group, topic, forbidden, true);
+  }
+
+  /** Adds or removes a ban for the catalog. Blocks. */
+  public void apply(String group, String topic, boolean forbidden) {
+    write(group, topic, forbidden, false);
+  }
+
+  private synchronized void write(String group, String topic, boolean forbidden, boolean audited) {
     Bytes key = key(group, topic);
     Mutation change =
         forbidden ? new Mutation.Put(TABLE, key, BANNED) : new Mutation.Delete(TABLE, key);
     WriteBatch.Builder batch = WriteBatch.builder().add(change);
-    if (isForbidden(group, topic) != forbidden) {
+    if (audited && isForbidden(group, topic) != forbidden) {
       batch.add(
           audit.record(
               "group.reading",

@@ -17,9 +17,7 @@ import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +42,7 @@ public final class TopicChangeService implements TopicChanges {
   private final QueueFence fence;
   private final TopicValidator validator;
   private final StoredAuditLog audit;
+  private final ClusterTopicChanges cluster;
   private final OverdueWrites overdue = new OverdueWrites();
   private volatile @Nullable TopicChangePlanner planner;
 
@@ -63,6 +62,11 @@ public final class TopicChangeService implements TopicChanges {
     this.fence = fence;
     this.validator = validator;
     this.audit = audit;
+    this.cluster = new ClusterTopicChanges(this, topics, validator);
+  }
+
+  public ClusterTopicChanges ofCluster() {
+    return cluster;
   }
 
   /**
@@ -94,43 +98,67 @@ public final class TopicChangeService implements TopicChanges {
   }
 
   @Override
-  public synchronized Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
-    return reopening(
+  public Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
+    return changeOwn(
         topic.name(),
         () -> {
           validate(topic);
-          TopicConfig before = topics.configured(topic.name()).orElse(topic);
-          if (TopicChangePlanner.changesCompactionKey(before, topic)) {
-            fence.close(topic.name(), 0);
-          } else if (TopicChangePlanner.removesQueues(before, topic)) {
-            fence.close(topic.name(), topic.readQueues());
-          }
-          Effect effect = planner().update(before, topic, removed);
-          effect = maxUnread == NO_LIMIT ? effect : planner().withRetention(before, effect);
+          Effect effect = closeAndPlan(topic, removed, maxUnread != NO_LIMIT);
           if (effect.loss().unread() > maxUnread) {
             return effect;
           }
-          store(effect.topic());
+          store(effect.topic(), recordOf(effect.topic()));
           effect.note().ifPresent(note -> LOG.warn("topic {}: {}", topic.name(), note));
           return effect.asApplied();
         });
   }
 
-  private void store(TopicConfig topic) {
+  /** Runs a change of this broker alone. */
+  private <T> T changeOwn(String topic, Supplier<T> change) {
+    T result;
+    synchronized (this) {
+      cluster
+          .refusalOf(topic)
+          .ifPresent(refusal -> {
+            throw refusal;
+          });
+      result = reopening(topic, change);
+    }
+    topics.placement().awaitAdoption().accept(topic);
+    return result;
+  }
+
+  Effect closeAndPlan(TopicConfig topic, RemovedQueues removed, boolean countsRetention) {
+    TopicConfig before = topics.configured(topic.name()).orElse(topic);
+    if (TopicChangePlanner.changesCompactionKey(before, topic)) {
+      fence.close(topic.name(), 0);
+    } else if (TopicChangePlanner.removesQueues(before, topic)) {
+      fence.close(topic.name(), topic.readQueues());
+    }
+    Effect effect = planner().update(before, topic, removed);
+    return countsRetention ? planner().withRetention(before, effect) : effect;
+  }
+
+  Effect closeAndPlanDeletion(TopicConfig topic) {
+    fence.close(topic.name(), 0);
+    return planner().deletion(topic);
+  }
+
+  private List<Mutation> recordOf(TopicConfig topic) {
     TopicConfig before = topics.find(topic.name());
-    WriteBatch.Builder batch = WriteBatch.builder().add(TopicManager.putOf(topic));
-    if (CleanupPolicy.of(topic).isCustom()) {
-      batch.add(RetentionGuard.require(TopicManager.RETENTION_GUARD));
-    }
-    if (!topic.equals(before)) {
-      String action = before == null ? "topic.create" : "topic.update";
-      batch.add(
-          audit.record(
-              action, topic.name(), AuditDescriptions.of(before), AuditDescriptions.of(topic)));
-    }
+    String action = before == null ? "topic.create" : "topic.update";
+    return topic.equals(before)
+        ? List.of()
+        : List.of(
+            audit.record(
+                action, topic.name(), AuditDescriptions.of(before), AuditDescriptions.of(topic)));
+  }
+
+  void store(TopicConfig topic, List<Mutation> rows) {
+    TopicConfig before = topics.find(topic.name());
     StoreWrites.atomic(
         storage,
-        batch.build(),
+        TopicCreator.batchOf(topic).addAll(rows).build(),
         () -> {
           topics.written(topic);
           LOG.info("topic {} {}", topic.name(), TopicChangeText.of(before == null, topic));
@@ -143,29 +171,29 @@ public final class TopicChangeService implements TopicChanges {
     return BrokerExceptions.translate(() -> planner().deletion(topics.require(topic)));
   }
 
-  synchronized void deleteIfPresent(String topic) {
+  void deleteIfPresent(String topic) {
     topics.requireDeletable(topic);
     if (topics.find(topic) != null) {
-      delete(topic, NO_LIMIT);
+      var _ = changeOwn(topic, () -> topics.configured(topic).map(it -> deleteKnown(it, NO_LIMIT)));
     }
   }
 
   @Override
-  public synchronized Effect delete(String topic, long maxUnread) {
+  public Effect delete(String topic, long maxUnread) {
     topics.requireDeletable(topic);
-    TopicConfig known = topics.require(topic);
-    return reopening(
-        topic,
-        () -> {
-          fence.close(topic, 0);
-          Effect effect = planner().deletion(known);
-          requireNoTransactions(effect.loss().inTransactions());
-          if (effect.loss().unread() > maxUnread) {
-            return effect;
-          }
-          erase(known, effect.loss());
-          return effect.asApplied();
-        });
+    return changeOwn(topic, () -> deleteKnown(topics.require(topic), maxUnread));
+  }
+
+  private Effect deleteKnown(TopicConfig known, long maxUnread) {
+    Effect effect = closeAndPlanDeletion(known);
+    requireNoTransactions(effect.loss().inTransactions());
+    if (effect.loss().unread() > maxUnread) {
+      return effect;
+    }
+    Map<String, Object> before = AuditDescriptions.of(known);
+    before.put("messages", effect.loss().messages());
+    erase(known.name(), List.of(audit.record("topic.delete", known.name(), before, Map.of())));
+    return effect.asApplied();
   }
 
   /**
@@ -185,12 +213,8 @@ public final class TopicChangeService implements TopicChanges {
    * The audit record is written first and the row is deleted last, so that an interrupted deletion
    * is recorded and can be repeated.
    */
-  private void erase(TopicConfig known, Loss loss) {
-    String topic = known.name();
-    Map<String, Object> before = AuditDescriptions.of(known);
-    before.put("messages", loss.messages());
-    List<Mutation> changes = new ArrayList<>();
-    changes.add(audit.record("topic.delete", topic, before, Map.of()));
+  void erase(String topic, List<Mutation> record) {
+    List<Mutation> changes = new ArrayList<>(record);
     TopicHolds.scan(storage.escrow(), topic, HoldKind.DELAY)
         .map(hold -> new Mutation.Discard(hold.id()))
         .gather(Gatherers.windowFixed(DISCARDS_PER_BATCH))
@@ -214,10 +238,10 @@ public final class TopicChangeService implements TopicChanges {
   }
 
   /** Runs a change, and opens the topic's remaining queues once the change's outcome is known. */
-  private Effect reopening(String topic, Supplier<Effect> change) {
+  <T> T reopening(String topic, Supplier<T> change) {
     overdue.requireNone();
     try {
-      Effect effect = BrokerExceptions.translate(change);
+      T effect = BrokerExceptions.translate(change);
       reopen(topic);
       return effect;
     } catch (RuntimeException | Error e) {
@@ -230,7 +254,7 @@ public final class TopicChangeService implements TopicChanges {
 
   private void reopen(String topic) {
     int queues = topics.queueCount(topic);
-    if (queues > 0) {
+    if (queues > 0 && !cluster.isReserved(topic)) {
       fence.open(topic, queues);
     }
   }

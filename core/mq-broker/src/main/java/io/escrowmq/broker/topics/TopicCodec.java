@@ -12,9 +12,9 @@ import io.escrowmq.spi.storage.TableRow;
  * system flag, int8 ordered, int32 number of attributes, then the name and value of each attribute
  * (int16 length and UTF-8).
  */
-final class TopicCodec {
+public final class TopicCodec {
 
-  static final String TABLE = "topics";
+  public static final String TABLE = "topics";
 
   private static final int VERSION = 1;
 
@@ -24,7 +24,7 @@ final class TopicCodec {
     return Bytes.utf8(topic);
   }
 
-  static Bytes value(TopicConfig topic) {
+  public static Bytes value(TopicConfig topic) {
     ByteWriter out = new ByteWriter().int8(VERSION);
     out.int32(topic.readQueues()).int32(topic.writeQueues());
     out.int32(topic.permission()).int32(topic.systemFlag()).bool(topic.ordered());
@@ -33,8 +33,11 @@ final class TopicCodec {
   }
 
   static TopicConfig decode(TableRow row) {
-    String name = row.key().asUtf8();
-    ByteReader in = ByteReader.ofRow("topic " + name, row.value().toArray());
+    return decode(row.key().asUtf8(), row.value());
+  }
+
+  public static TopicConfig decode(String name, Bytes value) {
+    ByteReader in = ByteReader.ofRow("topic " + name, value.toArray());
     in.rowVersion(VERSION);
     return new TopicConfig(
         name, in.int32(), in.int32(), in.int32(), in.int32(), in.bool(), GroupCodec.read(in));

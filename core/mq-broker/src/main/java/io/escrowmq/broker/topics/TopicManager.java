@@ -2,7 +2,6 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.layouts.TopicLayouts;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -22,7 +21,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
 import java.util.List;
@@ -30,12 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores topics as table rows and caches all of them in memory, so that a send needs only one map
@@ -43,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicManager implements TopicServices {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
   static final String RETENTION_GUARD = "topics";
   private static final int INTERNAL_QUEUES = VirtualTopicRoutes.INTERNAL_QUEUES;
 
@@ -58,7 +52,7 @@ public final class TopicManager implements TopicServices {
    * The configuration of the saga topic. The attribute distinguishes this topic from an application
    * topic of the same name that was created before sagas existed.
    */
-  private static final TopicConfig SAGA_TOPIC =
+  public static final TopicConfig SAGA_TOPIC =
       new TopicConfig(
           SagaDesk.TOPIC,
           1,
@@ -79,7 +73,8 @@ public final class TopicManager implements TopicServices {
 
   private final TopicCache topics;
   private final TopicLayouts layouts;
-  private final Map<String, PendingTopicCreation> creations = new ConcurrentHashMap<>();
+  private final TopicCreator creator;
+  private volatile PlacementLookup placement = PlacementLookup.NONE;
 
   /**
    * Loads all topics. Blocks.
@@ -112,6 +107,7 @@ public final class TopicManager implements TopicServices {
     this.queueSelector = new QueueSelector(settings.names());
     this.storedQueues = new StoredQueues(storage);
     this.topics = new TopicCache(storedQueues::onConfigured);
+    this.creator = new TopicCreator(storage, fence, topics);
     TableScan.all(storage.tables(), TopicCodec.TABLE)
         .forEach(row -> topics.put(TopicCodec.decode(row)));
     topics.put(AUDIT);
@@ -328,36 +324,61 @@ public final class TopicManager implements TopicServices {
   }
 
   private CompletionStage<TopicConfig> create(TopicConfig topic) {
-    PendingTopicCreation mine = new PendingTopicCreation(topic);
-    PendingTopicCreation running = creations.putIfAbsent(topic.name(), mine);
-    if (running != null) {
-      return running.join();
-    }
-    TopicConfig found = topics.find(topic.name());
-    if (found != null) {
-      creations.remove(topic.name(), mine);
-      mine.succeeded(() -> {});
-      return CompletableFuture.completedFuture(found);
-    }
-    CompletableFuture<TopicConfig> first = mine.join();
-    storage
-        .write(WriteBatch.of(putOf(topic)))
-        .whenComplete((_, failure) -> {
-          if (failure == null) {
-            fence.open(topic.name(), topic.writeQueues());
-            mine.succeeded(() -> publish(topic, mine));
-          } else {
-            StoreWrites.ifAppliedLate(failure, () -> written(topic));
-            mine.failed(() -> creations.remove(topic.name(), mine), BrokerExceptions.of(failure));
-          }
-        });
-    return first;
+    return create(topic, CreationMarker.ALL_SHARDS);
   }
 
-  private void publish(TopicConfig topic, PendingTopicCreation creation) {
-    topics.put(topic);
-    creations.remove(topic.name(), creation);
-    LOG.info("topic {} created with {} queues", topic.name(), topic.writeQueues());
+  /**
+   * A topic of other shards keeps its settings here, and the catalog does not extend its layout.
+   */
+  private CompletionStage<TopicConfig> create(TopicConfig topic, CreationMarker marker) {
+    String name = topic.name();
+    Optional<BrokerException> refusal =
+        topics.find(name) == null ? changes.ofCluster().refusalOf(name) : Optional.empty();
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(refusal.get());
+    }
+    Optional<TopicConfig> elsewhere =
+        placement.placedElsewhere().apply(name).filter(_ -> !TopicNames.isRetry(name));
+    return creator.create(
+        elsewhere.orElse(topic),
+        isApplicationTopic(name) ? placement.marker(marker, TopicCodec.TABLE, name) : List.of());
+  }
+
+  /** Like {@link #ensure}, for a topic of devices, which does not spread to other shards. */
+  public CompletionStage<TopicConfig> ensureForDevices(String topic) {
+    return create(TopicConfig.of(topic, settings.topics().queues()), CreationMarker.THIS_SHARD);
+  }
+
+  /** Like {@link #ensureForDevices}, for a name that is not validated yet. */
+  public CompletionStage<TopicConfig> createForDevices(String topic) {
+    TopicNames.checkTopic(topic);
+    TopicValidator.checkNewName(topic);
+    return ensureForDevices(topic);
+  }
+
+  /** Rejects a client's message for a topic that only other brokers have. Does not block. */
+  public void requireNotPlacedElsewhere(String topic) {
+    if (isApplicationTopic(topic) && placement.placedElsewhere().apply(topic).isPresent()) {
+      throw new BrokerException(
+          ErrorCode.TOPIC_NOT_FOUND,
+          "topic " + topic + " has no queues on broker " + settings.name(),
+          "Fetch the topic's route again, or add this broker with './mq topic update "
+              + topic
+              + " --brokers all'.");
+    }
+  }
+
+  /** Connects the topics to the catalog. Call before the first request. */
+  public void setPlacement(PlacementLookup lookup) {
+    placement = lookup;
+  }
+
+  PlacementLookup placement() {
+    return placement;
+  }
+
+  TopicCreator creator() {
+    return creator;
   }
 
   private TopicConfig templateFor(String topic, String template) {

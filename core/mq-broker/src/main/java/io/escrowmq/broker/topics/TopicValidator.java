@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Rejects a configuration that the broker cannot honour. Thread-safe; reads the store. */
 final class TopicValidator {
@@ -30,6 +31,10 @@ final class TopicValidator {
   }
 
   void check(TopicConfig topic) {
+    check(topic, topics.find(topic.name()));
+  }
+
+  void check(TopicConfig topic, @Nullable TopicConfig before) {
     TopicNames.checkTopic(topic.name());
     if (topics.isSystemName(topic.name())) {
       throw new BrokerException(
@@ -45,10 +50,10 @@ final class TopicValidator {
           "permission " + topic.permission() + " has unknown bits",
           "Use the sum of 2 (write), 4 (read) and 1 (inherit).");
     }
-    if (topics.find(topic.name()) == null) {
+    if (before == null) {
       checkNewName(topic.name());
     }
-    TopicAttributes.check(topic, topics.find(topic.name()));
+    TopicAttributes.check(topic, before);
     checkEngineSupports(topic);
     checkArchiveAllows(topic);
   }

@@ -114,7 +114,8 @@ public final class NodeSettingsFactory {
     return new ClusterSettings(
         cluster.shards(),
         // The random suffix keeps a restarted server from being mistaken for its previous process.
-        readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(4)),
+        // Its length tells other servers that this release follows the catalog (ServerCatalog).
+        readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(5)),
         cluster.lease(),
         (shard, anyPort) -> shardNode(settings, node, shard, anyPort),
         PROTOCOLS.optionsAt(ListenerPlace.FRONT, plan(settings)));

@@ -1,0 +1,93 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.spi.storage.Tables;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Applies the changes of a catalog version to this shard's rows. Blocking; not thread-safe. */
+final class CatalogApplier {
+  private final Tables own;
+  private final CatalogTables tables;
+  private final int shard;
+
+  /**
+   * The deletions of an unfinished attempt, which must not hit an object that was created since.
+   */
+  private final Map<CatalogKey, Long> erased = new HashMap<>();
+
+  CatalogApplier(Tables own, CatalogTables tables, int shard) {
+    this.own = own;
+    this.tables = tables;
+    this.shard = shard;
+  }
+
+  /**
+   * Applies the entries that are newer than the status. Deletions come first, in the opposite order
+   * of the kinds.
+   *
+   * @param lost the objects whose rows a restore has set back
+   */
+  void apply(CatalogImage next, ShardStatus status, Set<CatalogKey> lost) {
+    long applied = status.appliedVersion();
+    List<CatalogEntry> changed =
+        CatalogKind.ALL.stream()
+            .flatMap(next::entries)
+            .filter(it -> it.version() > applied)
+            .toList();
+    Predicate<CatalogEntry> replaces = it -> lost.contains(it.key()) || isDirected(it, applied);
+    Set<String> checked =
+        status.answers().stream().map(TopicCheck.Answer::topic).collect(Collectors.toSet());
+    for (CatalogEntry entry : changed.reversed()) {
+      if (applied > 0) {
+        erase(entry, applied);
+      }
+      if (entry.rowOn(shard).isEmpty()
+          && !entry.key().is(CatalogKind.TOPIC)
+          && replaces.test(entry)) {
+        store(entry);
+      }
+    }
+    for (CatalogEntry entry : changed) {
+      if (entry.key().is(CatalogKind.TOPIC)) {
+        tables
+            .topics()
+            .follow(
+                entry,
+                entry.rowOn(shard).filter(_ -> replaces.test(entry)),
+                checked.contains(entry.key().name()));
+      } else if (entry.rowOn(shard).isPresent() && replaces.test(entry)) {
+        store(entry);
+      }
+    }
+  }
+
+  /** Call when the applied version is stored. */
+  void onRecorded() {
+    erased.clear();
+  }
+
+  private boolean isDirected(CatalogEntry entry, long applied) {
+    return entry.directive().version() > applied
+        && (!entry.directive().ifAbsent() || entry.key().rowIn(own).isEmpty());
+  }
+
+  private void erase(CatalogEntry entry, long applied) {
+    CatalogKey key = entry.key();
+    long version = entry.directive().deletedVersion();
+    if (version > erased.getOrDefault(key, applied)) {
+      tables.of(key).erase(key.name(), entry.directive().withOffsets());
+      erased.put(key, version);
+    }
+  }
+
+  private void store(CatalogEntry entry) {
+    CatalogKey key = entry.key();
+    if (!tables.isSame(key, key.rowIn(own), entry.rowOn(shard))) {
+      tables.of(key).apply(key.name(), entry.rowOn(shard));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Runs a change on shard 0: collects the edits, has the shards check those that depend on messages,
+ * commits, and waits for the shards. Blocking and thread-safe.
+ */
+final class CatalogChangeRunner {
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(3);
+
+  /** The wait for a shard without a known server, which may have just started. */
+  private static final Duration UNSERVED_TIMEOUT = Duration.ofMillis(2 * ClusterCatalog.POLL_MS);
+
+  private final CatalogWorker worker;
+  private final CatalogOwner owner;
+  private final ShardReader shards;
+  private final CatalogTables tables;
+  private final StoredAuditLog audit;
+  private final TimeSource time;
+
+  private record StartedChange(CatalogDraft draft, CatalogImage written) {}
+
+  CatalogChangeRunner(
+      CatalogWorker worker,
+      CatalogOwner owner,
+      ShardReader shards,
+      CatalogTables tables,
+      StoredAuditLog audit,
+      TimeSource time) {
+    this.worker = worker;
+    this.owner = owner;
+    this.shards = shards;
+    this.tables = tables;
+    this.audit = audit;
+    this.time = time;
+  }
+
+  CatalogResult run(Consumer<CatalogDraft> edits) {
+    List<StartedChange> started = new ArrayList<>();
+    if (!await(START_TIMEOUT, () -> tryStart(edits).map(started::add).isPresent())) {
+      throw shards.peers().areServersUpgraded()
+          ? new BrokerException(
+              ErrorCode.OVERLOADED,
+              "nothing was changed, because other changes of the catalog are under way",
+              "Repeat the request.")
+          : new BrokerException(
+              ErrorCode.NOT_SERVING,
+              "nothing was changed: the cluster's catalog is not active, because a server of an earlier release is running",
+              "Finish the rolling update. Until then, change each broker with --broker or mqadmin.");
+    }
+    CatalogDraft draft = started.getFirst().draft();
+    CatalogImage written = started.getFirst().written();
+    if (!written.head().checks().isEmpty()) {
+      written = commitChecked(draft, written);
+    }
+    boolean applied = draft.guard().allowsChange();
+    return new CatalogResult(
+        applied, written.version(), awaitShards(written), draft.guard().effects(applied));
+  }
+
+  /** Writes the change, or its checks if it needs any. */
+  private Optional<StartedChange> tryStart(Consumer<CatalogDraft> edits) {
+    synchronized (worker) {
+      worker.step();
+      if (!owner.image().isActive() || owner.isChecking()) {
+        return Optional.empty();
+      }
+      CatalogDraft draft = new CatalogDraft(owner, tables);
+      edits.accept(draft);
+      List<TopicCheck> checks = draft.guard().checks();
+      if (!checks.isEmpty()) {
+        owner.commit(List.of(), checks, List.of());
+        owner.setChecking(true);
+      } else if (!draft.changedEntries().isEmpty()) {
+        owner.commit(draft.changedEntries(), List.of(), draft.records(audit));
+      }
+      return Optional.of(new StartedChange(draft, owner.image()));
+    }
+  }
+
+  private CatalogImage commitChecked(CatalogDraft draft, CatalogImage asked) {
+    CatalogImage committed;
+    try {
+      collectAnswers(draft, asked);
+      boolean allowed = draft.guard().allowsChange();
+      synchronized (worker) {
+        owner.commit(
+            allowed ? draft.changedEntries() : List.of(),
+            List.of(),
+            allowed ? draft.records(audit) : List.of());
+        committed = owner.image();
+      }
+    } catch (RuntimeException | Error e) {
+      // The owner's next step withdraws the checks, and the shards open their queues.
+      List<Integer> _ = awaitShards(endChecks());
+      throw e;
+    }
+    endChecks();
+    return committed;
+  }
+
+  private CatalogImage endChecks() {
+    synchronized (worker) {
+      owner.setChecking(false);
+      worker.tryStep();
+      return owner.image();
+    }
+  }
+
+  private void collectAnswers(CatalogDraft draft, CatalogImage asked) {
+    worker.step();
+    Set<Integer> silent =
+        asked.head().checks().stream()
+            .map(TopicCheck::shard)
+            .collect(Collectors.toCollection(TreeSet::new));
+    boolean answered =
+        await(
+            CHECK_TIMEOUT,
+            () -> {
+              for (int shard : List.copyOf(silent)) {
+                shards
+                    .status(shard, asked)
+                    .filter(it -> it.appliedVersion() == asked.version())
+                    .ifPresent(status -> {
+                      status.answers().forEach(it -> draft.guard().accept(shard, it));
+                      silent.remove(shard);
+                    });
+              }
+              return silent.isEmpty();
+            });
+    if (!answered) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "nothing was changed: the change depends on the messages of the shards "
+              + silent
+              + ", which did not answer",
+          "Repeat the request when './mq cluster status' shows all brokers as served.");
+    }
+  }
+
+  /** Returns the shards that have not applied the version in time. */
+  private List<Integer> awaitShards(CatalogImage written) {
+    worker.tryStep();
+    List<Integer> pending =
+        new ArrayList<>(IntStream.range(0, written.head().shards()).boxed().toList());
+    BooleanSupplier allApplied =
+        () -> {
+          pending.removeIf(shard ->
+              shards
+                  .status(shard, written)
+                  .filter(it -> it.appliedVersion() >= written.version())
+                  .isPresent());
+          return pending.isEmpty();
+        };
+    boolean _ =
+        await(UNSERVED_TIMEOUT, allApplied)
+            || await(
+                APPLY_TIMEOUT,
+                () ->
+                    allApplied.getAsBoolean()
+                        || pending.stream().noneMatch(shards.peers()::isServed));
+    return List.copyOf(pending);
+  }
+
+  /**
+   * Polls a condition. The number of polls is bounded too, because a test's clock can stand still.
+   */
+  boolean await(Duration timeout, BooleanSupplier condition) {
+    long start = time.nanos();
+    for (long polls = timeout.dividedBy(POLL); !condition.getAsBoolean(); polls--) {
+      if (polls == 0 || time.nanos() - start > timeout.toNanos() || !time.sleep(POLL)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

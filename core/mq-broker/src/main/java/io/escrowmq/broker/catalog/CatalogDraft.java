@@ -1,0 +1,285 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicCodec;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.TopicChanges;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Tables;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * Collects the edits of one change of the catalog. Each edit is validated at once, and later reads
+ * see it. A draft checks no permissions. Blocking; not thread-safe.
+ */
+public final class CatalogDraft {
+  private final CatalogOwner owner;
+  private final CatalogTables tables;
+  private final int shards;
+  private final Map<CatalogKey, EntryEditor> editors = new TreeMap<>();
+  private final TopicChangeGuard guard = new TopicChangeGuard();
+
+  /** The objects that the audit record names, as they were before the first edit. */
+  private final Map<CatalogKey, CatalogEntry> audited = new LinkedHashMap<>();
+
+  private Optional<String> operator = Optional.empty();
+
+  CatalogDraft(CatalogOwner owner, CatalogTables tables) {
+    this.owner = owner;
+    this.tables = tables;
+    this.shards = owner.shardCount();
+  }
+
+  /** Returns an object with this draft's edits. */
+  public <V> Optional<CatalogObject<V>> find(CatalogKind<V> kind, String name) {
+    return objectOf(kind, editor(kind, name).build(0));
+  }
+
+  /** Returns an object without this draft's edits. */
+  public <V> Optional<CatalogObject<V>> findStored(CatalogKind<V> kind, String name) {
+    return objectOf(kind, owner.image().entry(kind.key(name)));
+  }
+
+  private <V> Optional<CatalogObject<V>> objectOf(CatalogKind<V> kind, CatalogEntry entry) {
+    return Optional.of(tables.objectOf(kind, entry, shards)).filter(it -> !it.byShard().isEmpty());
+  }
+
+  /** Gives all shards the value. An existing topic keeps its placement. */
+  public <V> void put(CatalogKind<V> kind, String name, V value) {
+    update(kind, name, _ -> Optional.of(value));
+  }
+
+  /** Gives the value to some shards. The others keep theirs, but leave a topic's placement. */
+  public <V> void put(CatalogKind<V> kind, String name, V value, Set<Integer> chosen) {
+    if (value instanceof TopicConfig topic) {
+      updateTopic(
+          name,
+          _ -> topic,
+          Optional.of(chosen),
+          TopicChanges.RemovedQueues.DRAIN,
+          TopicChanges.NO_LIMIT);
+      return;
+    }
+    requireShards(chosen);
+    EntryEditor editor = edit(kind, name);
+    chosen.forEach(shard ->
+        editor.set(shard, changed(kind, name, editor.row(shard), _ -> Optional.of(value))));
+  }
+
+  /** Changes each shard's own value, so that differences stay. Empty is an absent object. */
+  public <V> void update(CatalogKind<V> kind, String name, UnaryOperator<Optional<V>> change) {
+    if (kind.equals(CatalogKind.TOPIC)) {
+      updateTopic(
+          name,
+          it -> (TopicConfig) change.apply(it.map(kind.type()::cast)).orElseThrow(),
+          Optional.empty(),
+          TopicChanges.RemovedQueues.DRAIN,
+          TopicChanges.NO_LIMIT);
+    } else {
+      edit(kind, name).replaceAll(row -> changed(kind, name, row, change));
+    }
+  }
+
+  private <V> Optional<Bytes> changed(
+      CatalogKind<V> kind, String name, Optional<Bytes> row, UnaryOperator<Optional<V>> change) {
+    CatalogTable<V> table = tables.of(kind);
+    Optional<V> before = row.map(it -> table.decode(name, it));
+    Optional<V> after = change.apply(before);
+    table.validate(name, before, after, this);
+    Optional<Bytes> encoded =
+        after.filter(it -> !(it instanceof Acl acl && acl.isEmpty())).map(table::encode);
+    if (encoded.filter(it -> it.size() > Tables.MAX_VALUE_BYTES).isPresent()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          kind.label() + " " + name + " takes more than " + Tables.MAX_VALUE_BYTES + " bytes",
+          "Use fewer or shorter attributes.");
+    }
+    return tables.isSame(kind.key(name), row, encoded) ? row : encoded;
+  }
+
+  /** Deletes an object, a user with its permissions, or a group with its offsets. */
+  public void remove(CatalogKind<?> kind, String name) {
+    if (kind.equals(CatalogKind.TOPIC)) {
+      removeTopic(name, TopicChanges.NO_LIMIT);
+    } else if (kind.equals(CatalogKind.GROUP)) {
+      removeGroup(name, true);
+    } else {
+      // The permissions of a directory's user or group exist without a stored user.
+      if (kind.equals(CatalogKind.USER) && User.isValidName(name)) {
+        removeDependent(CatalogKind.ACL, name);
+      }
+      update(kind, name, _ -> Optional.empty());
+    }
+  }
+
+  /** Deletes a group with its pause, read bans, retries and dead letters. */
+  public void removeGroup(String name, boolean withOffsets) {
+    update(CatalogKind.GROUP, name, _ -> Optional.empty());
+    editor(CatalogKind.GROUP, name).markDeleted(withOffsets);
+    removeDependent(CatalogKind.PAUSE, name);
+    owner
+        .image()
+        .entries(CatalogKind.READ_BAN)
+        .map(it -> it.key().name())
+        .filter(it -> it.startsWith(name + "@"))
+        .forEach(it -> removeDependent(CatalogKind.READ_BAN, it));
+    owner.image().topicNames().stream()
+        .filter(it -> MessageOrigin.isRetryOrDeadLetter(it) && TopicNames.groupOf(it).equals(name))
+        .forEach(it -> removeDependent(CatalogKind.TOPIC, it));
+  }
+
+  private void removeDependent(CatalogKind<?> kind, String name) {
+    EntryEditor editor = editor(kind, name);
+    editor.replaceAll(_ -> Optional.empty());
+    editor.direct();
+  }
+
+  /** Resolves a difference in favour of one shard. A topic keeps its placement and its queues. */
+  public <V> void copyFrom(CatalogKind<V> kind, String name, int shard) {
+    requireShards(Set.of(shard));
+    Optional<Bytes> row = editor(kind, name).row(shard);
+    if (row.isEmpty() && (kind.equals(CatalogKind.TOPIC) || kind.equals(CatalogKind.GROUP))) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "shard " + shard + " has no " + kind.label() + " " + name,
+          "Choose another broker, or delete the " + kind.label() + ".");
+    } else if (row.isEmpty()) {
+      remove(kind, name);
+    } else if (kind.equals(CatalogKind.TOPIC)) {
+      TopicConfig model = TopicCodec.decode(name, row.get());
+      updateTopic(
+          name,
+          own ->
+              own.map(it -> TopicCatalogTable.withQueues(model, it.readQueues(), it.writeQueues()))
+                  .orElse(model),
+          Optional.empty(),
+          TopicChanges.RemovedQueues.DRAIN,
+          0);
+    } else {
+      edit(kind, name).replaceAll(_ -> row);
+    }
+  }
+
+  /**
+   * Creates or changes a topic.
+   *
+   * @param change receives each shard's configuration; for a shard that joins the placement, that
+   *     of the first shard; empty for a new topic
+   * @param placement empty keeps the placement, or places a new topic on all shards. A shard that
+   *     leaves the placement keeps its queues for reading
+   * @param maxUnread the number of unread messages that all shards together may lose
+   */
+  public void updateTopic(
+      String name,
+      Function<Optional<TopicConfig>, TopicConfig> change,
+      Optional<Set<Integer>> placement,
+      TopicChanges.RemovedQueues removed,
+      long maxUnread) {
+    placement.ifPresent(this::requireShards);
+    EntryEditor editor = edit(CatalogKind.TOPIC, name);
+    guard.add(editor, removed, maxUnread);
+    Optional<Bytes> model = editor.firstRow();
+    Optional<List<Integer>> placedBefore = editor.build(0).layout().map(TopicLayout::shards);
+    IntStream.range(0, shards)
+        .forEach(shard -> {
+          if (editor.row(shard).isPresent()
+              || placement.map(it -> it.contains(shard)).orElse(model.isEmpty())) {
+            editor.set(
+                shard,
+                changed(
+                    CatalogKind.TOPIC,
+                    name,
+                    editor.row(shard).or(() -> model),
+                    it -> Optional.of(change.apply(it))));
+          }
+          placement.ifPresent(it -> editor.setPlaced(shard, it.contains(shard)));
+        });
+    boolean moves =
+        placement.isPresent()
+            && model.isPresent()
+            && !placedBefore.equals(editor.build(0).layout().map(TopicLayout::shards));
+    if (moves
+        && TopicAttributes.isCompacted(TopicCodec.decode(name, editor.firstRow().orElseThrow()))) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the brokers of the compacted topic "
+              + name
+              + " cannot change, because each key must stay in its queue",
+          "Copy the topic into a new compacted topic.");
+    }
+  }
+
+  /** Deletes a topic, unless all shards together have more unread messages than the limit. */
+  public void removeTopic(String name, long maxUnread) {
+    EntryEditor editor = edit(CatalogKind.TOPIC, name);
+    guard.add(editor, TopicChanges.RemovedQueues.DRAIN, maxUnread);
+    boolean exists = editor.firstRow().isPresent();
+    editor.replaceAll(row -> changed(CatalogKind.TOPIC, name, row, _ -> Optional.empty()));
+    if (exists) {
+      editor.markDeleted(false);
+    }
+  }
+
+  private void requireShards(Set<Integer> chosen) {
+    if (chosen.isEmpty() || chosen.stream().anyMatch(it -> it < 0 || it >= shards)) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "invalid shards " + chosen,
+          "Name at least one of the shards 0 to " + (shards - 1) + ".");
+    }
+  }
+
+  private EntryEditor editor(CatalogKind<?> kind, String name) {
+    return editors.computeIfAbsent(kind.key(name), owner::edit);
+  }
+
+  private EntryEditor edit(CatalogKind<?> kind, String name) {
+    EntryEditor editor = editor(kind, name);
+    audited.computeIfAbsent(editor.key(), _ -> editor.build(0));
+    editor.direct();
+    return editor;
+  }
+
+  /** Names the operator for the transactions' audit trail, which records changes of rules too. */
+  public void setOperator(String name) {
+    operator = Optional.of(name);
+  }
+
+  public String operator() {
+    return operator.orElseGet(() -> Author.current().user());
+  }
+
+  TopicChangeGuard guard() {
+    return guard;
+  }
+
+  List<EntryEditor> changedEntries() {
+    return editors.values().stream().filter(EntryEditor::isChanged).toList();
+  }
+
+  List<Mutation> records(StoredAuditLog log) {
+    ChangeRecorder recorder = new ChangeRecorder(this, shards);
+    audited.forEach((key, before) ->
+        recorder.add(tables.of(key), before, Objects.requireNonNull(editors.get(key)).build(0)));
+    return recorder.records(log);
+  }
+}

@@ -1,0 +1,178 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Tables;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every shard's part of the catalog: applies new versions, keeps a copy, answers checks, and
+ * reports the shard's own changes. Blocking; only the accessors are thread-safe.
+ */
+final class CatalogFollower {
+  private final ShardReader shards;
+  private final CatalogStore copy;
+  private final CatalogTables tables;
+  private final CatalogApplier applier;
+  private final OwnChangeTracker ownChanges;
+  private final Consumer<CatalogImage> beforeApply;
+  private final int shard;
+  private @Nullable ShardStatus stored;
+  private boolean restoreChecked;
+  private boolean member;
+  private volatile CatalogImage applied = CatalogImage.NONE;
+  private volatile boolean caughtUp;
+
+  CatalogFollower(
+      ShardReader shards,
+      CatalogStore copy,
+      CatalogTables tables,
+      OwnChangeTracker ownChanges,
+      Consumer<CatalogImage> beforeApply) {
+    this.shards = shards;
+    this.copy = copy;
+    this.tables = tables;
+    this.ownChanges = ownChanges;
+    this.beforeApply = beforeApply;
+    this.shard = shards.peers().self();
+    this.applier = new CatalogApplier(shards.tables(shard), tables, shard);
+  }
+
+  CatalogImage applied() {
+    return applied;
+  }
+
+  /** Whether the shard has applied the newest version that it could read at its start. */
+  boolean isCaughtUp() {
+    return caughtUp;
+  }
+
+  /**
+   * Applies the newest version, and stores the shard's status.
+   *
+   * @param newest the owner's version; inactive if there is none, or if it is unreadable
+   */
+  void follow(CatalogImage newest) {
+    ShardStatus status = status();
+    CatalogImage next = shard == 0 ? newest : mergedWithCopy(newest);
+    if (!next.isActive()) {
+      awaitCatalog(status);
+      return;
+    }
+    status = joined(status, next.head());
+    if (next.version() < status.appliedVersion()) {
+      caughtUp = true;
+      return;
+    }
+    List<TopicCheck.Answer> answers = status.answers();
+    boolean newer = next.version() > status.appliedVersion();
+    if (newer) {
+      apply(next, status);
+    }
+    if (newer || !applied.isActive()) {
+      answers =
+          next.head().checks().stream()
+              .filter(it -> it.shard() == shard)
+              .map(tables.topics()::answer)
+              .toList();
+    }
+    restoreChecked |= newest.isActive();
+    applied = next;
+    caughtUp = true;
+    List<CatalogKey> reported = ownChanges.differing(next);
+    store(new ShardStatus(shard, next.head().id(), next.version(), false, reported, answers));
+    applier.onRecorded();
+    tables.topics().releaseExcept(answers);
+  }
+
+  private ShardStatus status() {
+    if (stored == null) {
+      Tables own = shards.tables(shard);
+      copy.read();
+      stored = ShardStatus.read(own).orElse(null);
+    }
+    return stored != null ? stored : ShardStatus.of(shard, 0, 0, true);
+  }
+
+  /** A restored owner, or a lagging replica, must not take this shard back. */
+  private CatalogImage mergedWithCopy(CatalogImage newest) {
+    CatalogImage own = copy.image();
+    boolean older = newest.head().id() == own.head().id() && newest.version() <= own.version();
+    return !newest.isActive() || older ? own : own.with(newest.head(), newest.newerThan(own));
+  }
+
+  /** A shard that is added to a used cluster has no users yet, and must not serve. */
+  private void awaitCatalog(ShardStatus status) {
+    if (caughtUp || status.catalogId() != 0) {
+      caughtUp |= status.appliedVersion() > 0;
+      return;
+    }
+    boolean unused = ShardStatus.isUnused(shards.tables(shard));
+    boolean waits = unused && !shards.tryRead(0, ShardStatus::isUnused).orElse(false);
+    if (unused) {
+      store(ShardStatus.of(shard, 0, 0, waits || shard == 0));
+    }
+    caughtUp = !waits;
+  }
+
+  private ShardStatus joined(ShardStatus status, CatalogHead head) {
+    if (!member && head.shards() > 1) {
+      StoreWrites.atomic(
+          shards.storage(),
+          new Mutation.Put(ClusterCatalog.FEATURE_TABLE, Bytes.utf8("member"), Bytes.EMPTY));
+      member = true;
+    }
+    if (status.catalogId() == head.id() && status.shard() == shard) {
+      return status;
+    }
+    // A shard from another cluster keeps all its rows, and reports them as differences.
+    long from = status.catalogId() == 0 ? head.firstVersion() : head.version();
+    ShardStatus joined =
+        ShardStatus.of(
+            shard, head.id(), ShardStatus.isUnused(shards.tables(shard)) ? 0 : from, false);
+    if (status.catalogId() != 0) {
+      restoreChecked = true;
+    }
+    store(joined);
+    return joined;
+  }
+
+  private void apply(CatalogImage next, ShardStatus status) {
+    beforeApply.accept(next);
+    applier.apply(next, status, restoreChecked ? Set.of() : lostByRestore(next, status));
+    next.entries().stream()
+        .filter(it -> it.version() > status.appliedVersion())
+        .forEach(it -> ownChanges.onWritten(it.key()));
+  }
+
+  /** Returns this shard's own changes that the catalog has adopted, but the shard no longer has. */
+  private Set<CatalogKey> lostByRestore(CatalogImage next, ShardStatus status) {
+    CatalogImage before = copy.image();
+    return next.newerThan(before).stream()
+        .map(CatalogEntry::key)
+        .filter(key -> before.isActive() && !status.reported().contains(key))
+        .filter(key ->
+            tables.isSame(key, key.rowIn(shards.tables(shard)), before.entry(key).rowOn(shard)))
+        .collect(Collectors.toSet());
+  }
+
+  private void store(ShardStatus status) {
+    CatalogImage own = copy.image();
+    boolean copies = shard != 0 && applied.isActive() && !applied.head().equals(own.head());
+    if (copies || !status.equals(stored)) {
+      stored = null; // a failed write can have either outcome
+      if (copies) {
+        copy.write(applied.head(), applied.newerThan(own), List.of(status.put()));
+      } else {
+        StoreWrites.atomic(shards.storage(), status.put());
+      }
+      stored = status;
+      shards.peers().signal(ClusterCatalog.SIGNAL);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.broker.topics.GroupCodec;
+import io.escrowmq.broker.topics.TopicCodec;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** One version of the catalog, in memory. Immutable. */
+public final class CatalogImage {
+  /** The image of a cluster whose catalog is not active yet. */
+  public static final CatalogImage NONE = new CatalogImage(CatalogHead.NONE, new TreeMap<>());
+
+  private final CatalogHead head;
+  private final SortedMap<CatalogKey, CatalogEntry> entries;
+  private final Map<String, PlacedTopic> decodedTopics = new ConcurrentHashMap<>();
+
+  private CatalogImage(CatalogHead head, SortedMap<CatalogKey, CatalogEntry> entries) {
+    this.head = head;
+    this.entries = entries;
+  }
+
+  /** Whether all servers are upgraded, and the shards' configuration is in the catalog. */
+  public boolean isActive() {
+    return head.id() != 0;
+  }
+
+  /** Returns the version. Versions increase, but are not consecutive. */
+  public long version() {
+    return head.version();
+  }
+
+  /** Returns the names of the topics that some shard stores, in order. */
+  public List<String> topicNames() {
+    return entries(CatalogKind.TOPIC)
+        .filter(it -> !it.overrides().isEmpty())
+        .map(it -> it.key().name())
+        .toList();
+  }
+
+  /** Returns a topic's placement. The saga topic has one even before its first message. */
+  public Optional<PlacedTopic> topic(String name) {
+    return Optional.ofNullable(
+        decodedTopics.computeIfAbsent(
+            name,
+            _ -> {
+              CatalogEntry entry = entry(CatalogKind.TOPIC.key(name));
+              return entry.layout().map(layout -> placed(entry, layout)).orElse(null);
+            }));
+  }
+
+  private PlacedTopic placed(CatalogEntry entry, TopicLayout layout) {
+    String name = entry.key().name();
+    SortedMap<Integer, TopicConfig> configs = new TreeMap<>();
+    if (isSagaTopic(entry)) {
+      layout.shards().forEach(shard -> configs.put(shard, TopicConfig.of(name, 1)));
+    } else {
+      entry
+          .presentRows(head.shards())
+          .forEach((shard, row) ->
+              routeOn(shard, TopicCodec.decode(name, row)).ifPresent(it -> configs.put(shard, it)));
+    }
+    return new PlacedTopic(layout, Collections.unmodifiableSortedMap(configs));
+  }
+
+  /** Restricts the route that a shard offers for a topic to the topic's placement. */
+  public Optional<TopicConfig> routeOn(int shard, TopicConfig offered) {
+    CatalogEntry entry = entry(CatalogKind.TOPIC.key(offered.name()));
+    if (isSagaTopic(entry) && entry.layout().filter(it -> it.queuesOf(shard) == 0).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(entry.unplaced().contains(shard) ? offered.closedToSenders() : offered);
+  }
+
+  private static boolean isSagaTopic(CatalogEntry entry) {
+    return TopicCatalogTable.isSagaTopic(entry.key().name(), entry.rows().findFirst());
+  }
+
+  /** Returns a group as stored, without the broker's defaults. */
+  public Optional<GroupConfig> group(String name) {
+    return entry(CatalogKind.GROUP.key(name))
+        .rows()
+        .findFirst()
+        .map(row -> GroupCodec.decode(new TableRow(Bytes.utf8(name), row, 1)));
+  }
+
+  /** Whether the shards disagree about an object. */
+  public boolean differs(CatalogKind<?> kind, String name) {
+    return entry(kind.key(name)).differs();
+  }
+
+  /** Returns every stored row of a kind. An object's common row precedes its other rows. */
+  public List<TableRow> rows(CatalogKind<?> kind) {
+    return entries(kind)
+        .flatMap(it ->
+            it.rows().map(row -> new TableRow(Bytes.utf8(it.key().name()), row, it.version())))
+        .toList();
+  }
+
+  /** Returns the row that an object has on a shard. */
+  public Optional<Bytes> rowOn(int shard, CatalogKind<?> kind, String name) {
+    return entry(kind.key(name)).rowOn(shard);
+  }
+
+  CatalogHead head() {
+    return head;
+  }
+
+  CatalogEntry entry(CatalogKey key) {
+    CatalogEntry found = entries.get(key);
+    return found == null ? CatalogEntry.absent(key) : found;
+  }
+
+  Collection<CatalogEntry> entries() {
+    return entries.values();
+  }
+
+  Stream<CatalogEntry> entries(CatalogKind<?> kind) {
+    return entries.tailMap(kind.key("")).values().stream().takeWhile(it -> it.key().is(kind));
+  }
+
+  /** Returns the entries that the other image lacks, or has in an older version. */
+  List<CatalogEntry> newerThan(CatalogImage other) {
+    boolean related = other.head.id() == head.id();
+    return entries.values().stream()
+        .filter(it -> !related || it.version() > other.entry(it.key()).version())
+        .toList();
+  }
+
+  /** Returns the image of another version. The entries of another catalog are dropped. */
+  CatalogImage with(CatalogHead next, Collection<CatalogEntry> changed) {
+    SortedMap<CatalogKey, CatalogEntry> all =
+        next.id() == head.id() ? new TreeMap<>(entries) : new TreeMap<>();
+    changed.forEach(it -> all.put(it.key(), it));
+    return new CatalogImage(next, all);
+  }
+}

@@ -1,0 +1,143 @@
+package io.escrowmq.broker.catalog;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the owner and the follower of one shard. Its monitor guards both. Thread-safe. */
+final class CatalogWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogWorker.class);
+
+  /** A single server has no peers, and polls only to repeat failed work. */
+  private static final long SINGLE_POLL_MS = 5_000;
+
+  /** Gathers the writes of a burst into one step. */
+  private static final long WAKE_DELAY_MS = 5;
+
+  private final BrokerRuntime runtime;
+  private final CatalogOwner owner;
+  private final CatalogFollower follower;
+  private final CatalogReader ownerReader;
+  private final AtomicBoolean woken = new AtomicBoolean();
+  private volatile boolean started;
+  private volatile boolean closed;
+  private volatile boolean failing;
+  private volatile Registration signals = () -> {};
+  private boolean stepping;
+
+  CatalogWorker(BrokerRuntime runtime, CatalogOwner owner, CatalogFollower follower) {
+    this.runtime = runtime;
+    this.owner = owner;
+    this.follower = follower;
+    this.ownerReader = new CatalogReader(() -> runtime.peers().tables(0));
+  }
+
+  /** Does the pending work, and starts the polling at the first call. Blocks. */
+  synchronized void step() {
+    if (closed) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING, "the broker is shutting down", "Repeat the request.");
+    }
+    if (!started) {
+      started = true;
+      signals = runtime.peers().onSignal(ClusterCatalog.SIGNAL, this::wake);
+      schedulePoll();
+    }
+    if (stepping) {
+      return;
+    }
+    stepping = true;
+    try {
+      if (runtime.peers().self() == 0) {
+        stepAsOwner();
+      } else {
+        follower.follow(readOwner());
+      }
+    } finally {
+      stepping = false;
+    }
+  }
+
+  private void stepAsOwner() {
+    if (owner.image().isActive()) {
+      // Reports this shard's own changes, so that the same step adopts them.
+      runLogged(() -> follower.follow(owner.image()));
+    }
+    try {
+      owner.step();
+    } finally {
+      follower.follow(owner.image());
+    }
+  }
+
+  private CatalogImage readOwner() {
+    try {
+      return ownerReader.refresh();
+    } catch (StorageException e) {
+      LOG.debug("the catalog cannot be read, so this shard uses its copy: {}", e.getMessage());
+      return CatalogImage.NONE;
+    }
+  }
+
+  /** Like {@link #step}, but logs a failure, which the next poll repeats. */
+  void tryStep() {
+    if (runLogged(this::step)) {
+      failing = false;
+    }
+  }
+
+  private boolean runLogged(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (RuntimeException e) {
+      if (!failing && !closed) {
+        BrokerExceptions.logRetry(LOG, "following the catalog", e);
+      }
+      failing = true;
+      return false;
+    }
+  }
+
+  boolean isFailing() {
+    return failing;
+  }
+
+  boolean isRunning() {
+    return started && !closed;
+  }
+
+  /** Schedules a step. Does not block. */
+  void wake() {
+    if (isRunning() && woken.compareAndSet(false, true)) {
+      runtime.blockingAfter(
+          WAKE_DELAY_MS,
+          () -> {
+            woken.set(false);
+            tryStep();
+          });
+    }
+  }
+
+  private void schedulePoll() {
+    runtime.blockingAfter(
+        runtime.peers().count() > 1 ? ClusterCatalog.POLL_MS : SINGLE_POLL_MS,
+        () -> {
+          tryStep();
+          if (!closed) {
+            schedulePoll();
+          }
+        });
+  }
+
+  void close() {
+    closed = true;
+    signals.close();
+  }
+}

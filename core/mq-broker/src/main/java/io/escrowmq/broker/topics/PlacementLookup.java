@@ -1,0 +1,28 @@
+package io.escrowmq.broker.topics;
+
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The facts about the cluster that a broker's own topic changes need.
+ *
+ * @param placedElsewhere returns a topic that only other shards have; does not block
+ * @param awaitAdoption waits briefly until the catalog has this broker's row of a topic, because
+ *     routes come from the catalog
+ */
+public record PlacementLookup(
+    BooleanSupplier hasPeers,
+    Function<String, Optional<TopicConfig>> placedElsewhere,
+    Consumer<String> awaitAdoption) {
+  static final PlacementLookup NONE =
+      new PlacementLookup(() -> false, _ -> Optional.empty(), _ -> {});
+
+  List<Mutation> marker(CreationMarker marker, String table, String name) {
+    return hasPeers.getAsBoolean() ? List.of(marker.put(table, name)) : List.of();
+  }
+}

@@ -1,0 +1,195 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import io.escrowmq.tx.RandomBytesSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Several brokers on memory stores, on one thread. Sleeping advances the clock and runs timers. */
+public final class CatalogCluster implements AutoCloseable {
+  private final ManualTimeSource manual = new ManualTimeSource();
+  private final ManualScheduler scheduler = new ManualScheduler(manual);
+  private final List<Storage> stores = new ArrayList<>();
+  private final Map<Integer, MessageBroker> brokers = new TreeMap<>();
+  private final BrokerSettings settings;
+
+  /** The shards whose tables the other shards cannot read. */
+  public final Set<Integer> unreadable = new HashSet<>();
+
+  public boolean upgraded;
+
+  private final TimeSource time =
+      new TimeSource() {
+        @Override
+        public long nowMs() {
+          return manual.nowMs();
+        }
+
+        @Override
+        public long nanos() {
+          return manual.nanos();
+        }
+
+        @Override
+        public boolean sleep(Duration duration) {
+          pass(duration);
+          return true;
+        }
+      };
+
+  public CatalogCluster(int shards) {
+    this(shards, BrokerSettings.DEFAULT, true);
+  }
+
+  public CatalogCluster(int shards, BrokerSettings settings, boolean upgraded) {
+    this.settings = settings;
+    this.upgraded = upgraded;
+    IntStream.range(0, shards).forEach(_ -> stores.add(newStore()));
+    IntStream.range(0, shards).forEach(this::start);
+  }
+
+  private Storage newStore() {
+    return InMemoryStorage.openInline(
+        StorageSettings.defaults(Path.of("unused")), new StorageContext(manual, Disk.real()));
+  }
+
+  public MessageBroker broker(int shard) {
+    return brokers.get(shard);
+  }
+
+  public Storage storage(int shard) {
+    return stores.get(shard);
+  }
+
+  public ClusterCatalog catalog() {
+    return broker(0).catalog();
+  }
+
+  public void start(int shard) {
+    var runtime =
+        new BrokerRuntime(time, scheduler, Runnable::run, SpanRecorder.NONE, peersOf(shard));
+    brokers.put(
+        shard,
+        MessageBroker.startStepped(
+            settings,
+            storage(shard),
+            runtime,
+            RandomBytesSource.system(),
+            LinkFeature.Factory.NONE));
+    broker(shard).advertise(BrokerFixture.ADDRESS);
+  }
+
+  public void stop(int shard) {
+    brokers.remove(shard).close();
+  }
+
+  public MessageBroker addShard() {
+    stores.add(newStore());
+    start(stores.size() - 1);
+    return broker(stores.size() - 1);
+  }
+
+  /** Returns a store with the shard's present rows, without messages. */
+  public Storage backUp(int shard) {
+    Storage copy = newStore();
+    var tables = storage(shard).tables();
+    tables
+        .names()
+        .forEach(table ->
+            TableScan.all(tables, table)
+                .forEach(row ->
+                    StoreWrites.atomic(copy, new Mutation.Put(table, row.key(), row.value()))));
+    return copy;
+  }
+
+  /** Restarts a shard on another store. */
+  public void restore(int shard, Storage backup) {
+    stop(shard);
+    stores.set(shard, backup).close();
+    start(shard);
+  }
+
+  public void pass(Duration duration) {
+    scheduler.advance(duration);
+  }
+
+  /** Lets the shards exchange all pending changes. */
+  public void settle() {
+    pass(Duration.ofSeconds(2));
+  }
+
+  /** Runs an action while a later call waits. */
+  public void after(long delayMs, Runnable action) {
+    scheduler.after(delayMs, action);
+  }
+
+  private PeerShards peersOf(int self) {
+    return new PeerShards() {
+      @Override
+      public int self() {
+        return self;
+      }
+
+      @Override
+      public int count() {
+        return stores.size();
+      }
+
+      @Override
+      public Tables tables(int shard) {
+        if (unreadable.contains(shard)) {
+          throw StorageException.retriable("shard " + shard + " is unreadable", "Wait.");
+        }
+        return storage(shard).tables();
+      }
+
+      @Override
+      public boolean isServed(int shard) {
+        return brokers.containsKey(shard);
+      }
+
+      @Override
+      public boolean areServersUpgraded() {
+        return upgraded;
+      }
+
+      @Override
+      public void signal(String subject) {}
+
+      @Override
+      public Registration onSignal(String subject, Runnable listener) {
+        return () -> {};
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    brokers.values().forEach(MessageBroker::close);
+    stores.forEach(Storage::close);
+  }
+}

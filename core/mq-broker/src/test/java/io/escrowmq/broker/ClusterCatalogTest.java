@@ -1,0 +1,302 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.codeOf;
+import static io.escrowmq.broker.catalog.CatalogKind.ACL;
+import static io.escrowmq.broker.catalog.CatalogKind.CHECK_RULES;
+import static io.escrowmq.broker.catalog.CatalogKind.GROUP;
+import static io.escrowmq.broker.catalog.CatalogKind.PAUSE;
+import static io.escrowmq.broker.catalog.CatalogKind.QUOTA;
+import static io.escrowmq.broker.catalog.CatalogKind.READ_BAN;
+import static io.escrowmq.broker.catalog.CatalogKind.TOPIC;
+import static io.escrowmq.broker.catalog.CatalogKind.USER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.broker.catalog.CatalogDraft;
+import io.escrowmq.broker.catalog.CatalogResult;
+import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.quotas.QuotaKind;
+import io.escrowmq.spi.protocol.quotas.QuotaLimits;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.tx.rules.CheckRulesCodec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ClusterCatalogTest {
+  private static final User ANN =
+      new User("ann", new Secret("ann-secret"), User.Type.NORMAL, User.Status.ENABLED);
+  private static final TopicConfig PAYMENTS = TopicConfig.of("payments", 2);
+
+  private CatalogCluster cluster = new CatalogCluster(3);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void anAddedShardGetsEverythingButTopics() {
+    CatalogResult result =
+        change(it -> {
+          it.put(USER, "ann", ANN);
+          it.put(ACL, "ann", allows("a"));
+          it.put(TOPIC, "payments", PAYMENTS);
+          it.put(GROUP, "ledger", GroupConfig.of("ledger", 3));
+          it.put(PAUSE, "ledger", Instant.EPOCH);
+          it.put(READ_BAN, "ledger@payments", true);
+          it.put(QUOTA, "topic:payments", new QuotaLimits(Map.of(QuotaKind.MESSAGES_IN, 5L)));
+          it.put(CHECK_RULES, "g:payers", CheckRulesCodec.NONE);
+        });
+    assertThat(result.pendingShards()).isEmpty();
+    assertThat(IntStream.range(0, 3).map(it -> rows(it, "audit").size())).containsExactly(1, 0, 0);
+
+    MessageBroker added = cluster.addShard();
+
+    assertThat(added.authority().users().list()).containsExactly(ANN);
+    assertThat(added.operations().quotas().list()).hasSize(1);
+    assertThat(List.of(ACL, GROUP, PAUSE, READ_BAN, CHECK_RULES))
+        .allMatch(it -> rows(3, it.table()).size() == 1);
+    assertThat(codeOf(() -> send(3, "payments"))).isEqualTo(ErrorCode.TOPIC_NOT_FOUND);
+    change(it ->
+        it.put(
+            TOPIC,
+            "payments",
+            new TopicConfig("payments", 2, 2, 6, 0, false, Map.of("reserve.time", "90"))));
+    change(it -> it.put(TOPIC, "later", TopicConfig.of("later", 1)));
+    assertThat(queues("payments")).containsExactly(2, 2, 2);
+    assertThat(queues(SagaDesk.TOPIC)).containsExactly(1, 1, 1);
+    assertThat(queues("later")).containsExactly(1, 1, 1, 1);
+    assertThat(cluster.catalog().differences()).isEmpty();
+  }
+
+  @Test
+  void aReturningShardCatchesUpWhileTheCatalogHasNoOwner() {
+    change(it -> it.put(USER, "ann", ANN));
+    cluster.stop(2);
+    assertThat(change(it -> it.remove(USER, "ann")).pendingShards()).containsExactly(2);
+    cluster.stop(0);
+    cluster.start(2);
+    assertThat(cluster.broker(2).authority().principal("ann")).isEmpty();
+    send(2, "created-meanwhile");
+    cluster.start(0);
+    cluster.settle();
+    assertThat(queues("created-meanwhile")).containsExactly(4, 4, 4);
+    assertThat(cluster.broker(1).topics().configured("created-meanwhile")).isPresent();
+  }
+
+  @Test
+  void equalChangesOfAllBrokersLeaveNoDifference() {
+    for (int shard = 0; shard < 3; shard++) {
+      cluster.broker(shard).authority().users().create(ANN);
+      cluster.broker(shard).operations().groups().createOrUpdate(GroupConfig.of("ledger", 3));
+      cluster.settle();
+      assertThat(cluster.catalog().differences()).hasSize(shard < 2 ? 2 : 0);
+    }
+    cluster.broker(1).topics().createOrUpdate(PAYMENTS);
+    assertThat(queues("payments")).containsExactly(0, 2);
+  }
+
+  @Test
+  void aLateOwnChangeDoesNotUndoARevocation() {
+    change(it -> it.put(USER, "ann", ANN));
+    cluster.unreadable.add(1);
+    cluster.broker(1).authority().acls().put(allows("a"));
+    cluster.settle();
+    cluster.stop(1);
+    change(it -> it.remove(USER, "ann"));
+    cluster.unreadable.clear();
+    cluster.settle();
+    cluster.start(1);
+    cluster.settle();
+    assertThat(cluster.broker(1).authority().acls().list()).isEmpty();
+    assertThat(cluster.catalog().list(ACL)).isEmpty();
+  }
+
+  @Test
+  void anUpdateKeepsAnUnreportedRevocation() {
+    change(it -> it.put(USER, "ann", ANN));
+    change(it -> it.put(ACL, "ann", allows("a", "b")));
+    cluster.broker(1).authority().acls().put(allows("a"));
+    change(it ->
+        it.update(
+            ACL, "ann", acl -> acl.map(own -> own.with(Acl.Policy.CUSTOM, allows("c").custom()))));
+    assertThat(cluster.broker(1).authority().acls().list()).containsExactly(allows("a", "c"));
+  }
+
+  @Test
+  void theBrokersOwnCreationOutsideThePlacementMovesNoKey() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
+    BrokerFixture.get(((TopicManager) cluster.broker(1).topics()).ensure("payments"));
+    cluster.settle();
+    assertThat(queues("payments")).containsExactly(2);
+    assertThat(cluster.catalog().image().topic("payments").orElseThrow().configs())
+        .containsEntry(1, PAYMENTS.closedToSenders());
+  }
+
+  @Test
+  void aDeletionCountsTheMessagesOfAllShards() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    send(1, "payments");
+    send(2, "payments");
+    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isFalse();
+    send(1, "payments");
+    assertThat(
+            change(it -> it.removeTopic("payments", 3)).effects().get("payments").loss().unread())
+        .isEqualTo(3);
+    assertThat(cluster.broker(1).topics().configured("payments")).isEmpty();
+    assertThat(cluster.storage(1).log().bounds(new QueueId("payments", 0)).size()).isZero();
+  }
+
+  @Test
+  void aCheckedTopicStaysClosedAcrossARestartUntilTheChangeFails() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    cluster.unreadable.add(2);
+    List<ErrorCode> racing = new ArrayList<>();
+    cluster.after(
+        1_000,
+        () -> {
+          racing.add(codeOf(() -> send(1, "payments")));
+          cluster.stop(1);
+          cluster.start(1);
+          racing.add(codeOf(() -> send(1, "payments")));
+        });
+    assertThatThrownBy(() -> change(it -> it.removeTopic("payments", 0)))
+        .hasMessageContaining("nothing was changed");
+    assertThat(racing).containsExactly(ErrorCode.OVERLOADED, ErrorCode.OVERLOADED);
+    send(1, "payments");
+  }
+
+  @Test
+  void removedQueuesStayReadableWhereTheyHaveMessages() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    BrokerFixture.get(
+        cluster.broker(2).sending().send(Requests.to("payments").queue(1).body("x").build()));
+    change(it -> it.put(TOPIC, "payments", TopicConfig.of("payments", 1)));
+    assertThat(
+            IntStream.range(0, 3)
+                .map(it ->
+                    cluster.broker(it).topics().configured("payments").orElseThrow().readQueues()))
+        .containsExactly(1, 1, 2);
+  }
+
+  @Test
+  void theMigrationKeepsEachShardAndWidensNothing() {
+    cluster.close();
+    cluster = new CatalogCluster(2, BrokerSettings.DEFAULT, false);
+    for (int shard = 0; shard < 2; shard++) {
+      cluster.broker(shard).authority().users().create(ANN);
+      cluster.broker(shard).authority().acls().put(allows("both", "only" + shard));
+    }
+    MessageBroker added = cluster.addShard();
+    assertThat(codeOf(() -> send(2, "payments"))).isEqualTo(ErrorCode.NOT_SERVING);
+    assertThatThrownBy(() -> change(it -> it.remove(USER, "ann")))
+        .hasMessageContaining("earlier release");
+    assertThat(rows(0, ClusterCatalog.FEATURE_TABLE)).isEmpty();
+
+    cluster.upgraded = true;
+    cluster.settle();
+
+    assertThat(queues(SagaDesk.TOPIC)).containsExactly(1, 1);
+    assertThat(added.authority().acls().list()).containsExactly(allows("both"));
+    assertThat(cluster.broker(1).authority().acls().list())
+        .containsExactly(allows("both", "only1"));
+    assertThat(cluster.catalog().differences()).hasSize(1);
+    change(it -> it.copyFrom(ACL, "ann", 1));
+    assertThat(cluster.catalog().differences()).isEmpty();
+  }
+
+  @Test
+  void aRestoredOwnerRecoversFromACopyThatItReadsLate() {
+    change(it -> it.put(USER, "ann", ANN));
+    Storage backup = cluster.backUp(0);
+    change(it -> it.remove(USER, "ann"));
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    cluster.unreadable.addAll(Set.of(1, 2));
+    cluster.restore(0, backup);
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    cluster.unreadable.clear();
+    cluster.settle();
+    for (int shard = 0; shard < 3; shard++) {
+      assertThat(cluster.broker(shard).authority().principal("ann")).isEmpty();
+      assertThat(cluster.broker(shard).topics().configured("payments")).isPresent();
+      assertThat(cluster.broker(shard).operations().groups().find("ledger")).isPresent();
+    }
+  }
+
+  @Test
+  void aRestoredShardTakesBackItsOwnChanges() {
+    change(it -> it.put(USER, "ann", ANN));
+    Storage backup = cluster.backUp(1);
+    cluster.broker(1).authority().users().delete("ann");
+    cluster.broker(1).topics().createOrUpdate(PAYMENTS);
+    cluster.settle();
+    cluster.restore(1, backup);
+    assertThat(cluster.broker(1).authority().principal("ann")).isEmpty();
+    assertThat(cluster.broker(1).topics().configured("payments")).isPresent();
+  }
+
+  @Test
+  void aShardThatIsCopiedToASingleServerKeepsItsOwnRows() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(2)));
+    change(it -> it.put(USER, "ann", ANN, Set.of(0)));
+    try (CatalogCluster single = new CatalogCluster(1)) {
+      single.restore(0, cluster.backUp(2));
+      assertThat(single.catalog().refresh().topic("payments").orElseThrow().layout().queues())
+          .containsExactly(2);
+      assertThat(single.broker(0).authority().users().list()).isEmpty();
+    }
+  }
+
+  private CatalogResult change(Consumer<CatalogDraft> edits) {
+    return cluster.catalog().change(edits);
+  }
+
+  private List<Integer> queues(String topic) {
+    return cluster.catalog().image().topic(topic).orElseThrow().layout().queues();
+  }
+
+  private List<TableRow> rows(int shard, String table) {
+    return TableScan.all(cluster.storage(shard).tables(), table);
+  }
+
+  private void send(int shard, String topic) {
+    BrokerFixture.get(cluster.broker(shard).sending().send(Requests.to(topic).body("x").build()));
+  }
+
+  private static Acl allows(String... topics) {
+    return new Acl(
+        "ann",
+        Stream.of(topics)
+            .map(it ->
+                new PolicyEntry(
+                    ResourcePattern.parse("Topic:" + it).orElseThrow(),
+                    Set.of(Action.PUB),
+                    List.of(),
+                    PolicyEntry.Decision.ALLOW))
+            .toList(),
+        List.of());
+  }
+}

@@ -1,0 +1,142 @@
+package io.escrowmq.node.catalog;
+
+import io.escrowmq.broker.catalog.CatalogImage;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogReader;
+import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.jobs.JobTable;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the catalog for a server, and derives the users who may log in. Until the catalog is
+ * active, those are the users of shard 0. Thread-safe.
+ */
+public final class ServerCatalog implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerCatalog.class);
+
+  /**
+   * Releases without a catalog end a server's name with eight random digits, later ones with ten.
+   */
+  private static final Pattern EARLIER_RELEASE = Pattern.compile(".*/[0-9a-f]{8}");
+
+  /** The interval of scans for rows that the catalog lacks. */
+  private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final SharedStore store;
+  private final TimeSource time;
+  private final Function<Tables, Authority> authorities;
+  private final BooleanSupplier hasShard;
+  private final CatalogReader reader;
+  private volatile @Nullable LoadedLogins logins;
+  private volatile boolean failing;
+  private volatile boolean closed;
+
+  private record LoadedLogins(
+      long version, long atNanos, LoginTables tables, Authority authority) {}
+
+  /**
+   * Creates an instance.
+   *
+   * @param authorities loads the users of the given tables
+   * @param hasShard whether the server has a broker, which then authenticates SQL jobs
+   */
+  public ServerCatalog(
+      SharedStore store,
+      TimeSource time,
+      Function<Tables, Authority> authorities,
+      BooleanSupplier hasShard) {
+    this.store = store;
+    this.time = time;
+    this.authorities = authorities;
+    this.hasShard = hasShard;
+    this.reader = new CatalogReader(() -> store.tables(0));
+  }
+
+  /** Whether the server of this name follows the catalog. */
+  public static boolean isUpgraded(String serverName) {
+    return !EARLIER_RELEASE.matcher(serverName).matches();
+  }
+
+  public CatalogReader reader() {
+    return reader;
+  }
+
+  /** Returns the users that were read last. Does not block. */
+  public Optional<Authority> authority() {
+    return Optional.ofNullable(logins).map(LoadedLogins::authority);
+  }
+
+  /** Polls until this instance is closed. */
+  public void run() {
+    while (time.sleep(Duration.ofMillis(ClusterCatalog.POLL_MS)) && !closed) {
+      poll();
+    }
+  }
+
+  /** Reads the changes. After a failure, the last state stays in force. Blocks. */
+  public void poll() {
+    try {
+      reader.refresh();
+      loadLogins();
+      failing = false;
+    } catch (RuntimeException e) {
+      if (!failing && !closed) {
+        LOG.info("this server cannot read the catalog yet, and tries again: {}", e.getMessage());
+      }
+      failing = true;
+    }
+  }
+
+  private synchronized void loadLogins() {
+    CatalogImage image = reader.image();
+    LoadedLogins known = logins;
+    boolean scans = !hasShard.getAsBoolean();
+    if (known != null
+        && known.version() == image.version()
+        && (!scans || time.nanos() - known.atNanos() < SCAN_INTERVAL_NANOS)) {
+      return;
+    }
+    LoginTables tables = readLogins(image, scans);
+    Authority authority =
+        known != null && known.tables().equals(tables)
+            ? known.authority()
+            : authorities.apply(tables);
+    logins = new LoadedLogins(image.version(), time.nanos(), tables, authority);
+  }
+
+  private LoginTables readLogins(CatalogImage image, boolean withJobs) {
+    Map<String, SortedMap<Bytes, Bytes>> rows = new HashMap<>();
+    for (CatalogKind<?> kind : List.of(CatalogKind.USER, CatalogKind.ACL)) {
+      rows.put(
+          kind.table(),
+          LoginTables.byKey(
+              image.isActive() ? image.rows(kind) : TableScan.all(store.tables(0), kind.table())));
+    }
+    if (withJobs) {
+      rows.put(JobTable.TABLE, LoginTables.byKey(TableScan.all(store.tables(0), JobTable.TABLE)));
+    }
+    return new LoginTables(rows);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
