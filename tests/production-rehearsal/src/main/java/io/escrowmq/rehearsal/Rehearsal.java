@@ -26,14 +26,17 @@ final class Rehearsal {
   }
 
   void run(List<Drill> drills) throws Exception {
+    // A shard that a drill adds gets too little traffic to age.
+    List<String> loadedSchemas = site.database().shardSchemas();
     for (Drill drill : drills) {
       Progress.heading("Drill " + drill.name());
       load.awaitProgress();
       drill.run(site, load);
       verify();
     }
-    Progress.heading("Retention");
-    awaitAgedTables();
+    Progress.heading("Exports and retention");
+    site.servers().first().follow("export-records");
+    awaitAgedTables(loadedSchemas);
     verify();
   }
 
@@ -44,14 +47,14 @@ final class Rehearsal {
     site.servers().first().follow("check-cluster");
   }
 
-  private void awaitAgedTables() throws Exception {
+  private void awaitAgedTables(List<String> schemas) throws Exception {
     Duration retention = site.substitutions().retention();
     Checks.runUntil(
         start.plus(retention.multipliedBy(RETENTION_PERIODS)),
         "to complete " + RETENTION_PERIODS + " retention periods");
     long expiredMs = Instant.now().minus(retention.multipliedBy(2)).toEpochMilli();
     DatabasePair database = site.database();
-    for (String schema : database.shardSchemas()) {
+    for (String schema : schemas) {
       String oldestMessage = "select coalesce(min(born_ms), 0) from " + schema + ".mq_message";
       String oldestDecision = "select coalesce(min(decided_ms), 0) from " + schema + ".mq_decision";
       await(

@@ -7,6 +7,7 @@ import io.escrowmq.rehearsal.site.DatabaseProduct;
 import io.escrowmq.rehearsal.site.Manual;
 import io.escrowmq.rehearsal.site.Progress;
 import io.escrowmq.rehearsal.site.RehearsalFailure;
+import io.escrowmq.rehearsal.site.ReleaseBuild;
 import io.escrowmq.rehearsal.site.Site;
 import io.escrowmq.rehearsal.site.Vendor;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,6 +50,9 @@ public final class RehearsalCommand implements Callable<Integer> {
   @Option(names = "--retention", paramLabel = "SECONDS")
   int retentionSeconds = 45;
 
+  @Option(names = "--release", paramLabel = "DIR")
+  @Nullable Path release;
+
   @Option(names = "--keep")
   boolean keep;
 
@@ -75,7 +80,7 @@ public final class RehearsalCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     List<Drill> drills =
-        drillNames.isEmpty() ? Drill.all() : drillNames.stream().map(this::drill).toList();
+        drillNames.isEmpty() ? Drill.all(tree) : drillNames.stream().map(this::drill).toList();
     if (retentionSeconds < MIN_RETENTION_SECONDS || retentionSeconds > MAX_RETENTION_SECONDS) {
       throw usageError(
           "--retention must be %s to %s seconds"
@@ -83,6 +88,7 @@ public final class RehearsalCommand implements Callable<Integer> {
     }
     DatabaseProduct product = DatabaseProduct.find(vendor);
     Manual manual = Manual.read(tree, vendor);
+    Path installed = firstVersion(drills).toAbsolutePath();
     Path directory = createDirectory();
     Cleanup cleanup = new Cleanup();
     cleanup.<AutoCloseable>add(() -> dispose(directory));
@@ -91,12 +97,7 @@ public final class RehearsalCommand implements Callable<Integer> {
       Progress.heading("Installing the production guide on " + vendor.id() + " in " + directory);
       Site site =
           Site.install(
-              tree.toAbsolutePath(),
-              directory,
-              manual,
-              product,
-              Duration.ofSeconds(retentionSeconds),
-              cleanup);
+              installed, directory, manual, product, Duration.ofSeconds(retentionSeconds), cleanup);
       Progress.heading("Starting the applications");
       new Rehearsal(site, new Load(site, cleanup)).run(drills);
     } catch (Exception e) {
@@ -107,12 +108,29 @@ public final class RehearsalCommand implements Callable<Integer> {
     return CommandLine.ExitCode.OK;
   }
 
+  /** Returns the built tree with which the servers are installed. */
+  private Path firstVersion(List<Drill> drills) throws IOException, InterruptedException {
+    if (drills.stream().skip(1).anyMatch(Drill::beginsOnRelease)) {
+      throw usageError("rolling-update can only be the first drill");
+    }
+    if (release == null) {
+      return drills.getFirst().beginsOnRelease() ? ReleaseBuild.fromHistory(tree) : tree;
+    }
+    if (!drills.getFirst().beginsOnRelease()) {
+      throw usageError("--release needs the drill rolling-update");
+    }
+    if (!Files.exists(release.resolve(ReleaseBuild.SERVER_JAR))) {
+      throw usageError("--release must name a built checkout, with " + ReleaseBuild.SERVER_JAR);
+    }
+    return release;
+  }
+
   private Drill drill(String name) {
-    return Drill.all().stream()
+    return Drill.all(tree).stream()
         .filter(drill -> drill.name().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> usageError("there is no drill '" + name + "', only " + names(Drill.all())));
+            () -> usageError("there is no drill '" + name + "', only " + names(Drill.all(tree))));
   }
 
   private static String names(List<Drill> drills) {

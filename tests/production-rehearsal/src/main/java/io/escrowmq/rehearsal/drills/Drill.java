@@ -2,6 +2,7 @@ package io.escrowmq.rehearsal.drills;
 
 import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Site;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -9,18 +10,28 @@ import java.util.List;
  * each drill, and recounts.
  */
 public interface Drill {
-  /** Returns the drills in the order of a whole run. */
-  static List<Drill> all() {
+  /** Returns the drills in the order of a whole run, for the built source tree under test. */
+  static List<Drill> all(Path tree) {
     return List.of(
+        new RollingUpdateDrill(tree.toAbsolutePath()),
         new ServerKillDrill(),
+        new DrainDrill(),
+        new RevocationDrill(),
         new FailoverDrill(),
         new PasswordDrill(),
         new CertificateDrill(),
-        new SnapshotDrill());
+        new SnapshotDrill(),
+        new GrowthDrill(),
+        new ResizeDrill());
   }
 
   /** Returns the name for {@code --drill}. */
   String name();
+
+  /** Whether the site must be installed with the previous release. */
+  default boolean beginsOnRelease() {
+    return false;
+  }
 
   /**
    * Causes the fault, checks that the fault has happened, and follows the runbook until the site is

@@ -19,6 +19,7 @@ public final class Load {
 
   private final Site site;
   private final BankWorkload banks;
+  private final LightWorkload statements;
   private final List<Workload> workloads;
 
   /** Starts the applications. */
@@ -26,9 +27,11 @@ public final class Load {
     this.site = site;
     banks = new BankWorkload(site, cleanup);
     OfficialClients clients = new OfficialClients(site, cleanup);
+    statements = cleanup.add(new LightWorkload(site));
     workloads =
         List.of(
             banks,
+            statements,
             cleanup.add(
                 new OfficialWorkload(
                     "transactions", "card-charges", false, TransactionSender::new, clients)),
@@ -50,6 +53,10 @@ public final class Load {
     for (int i = 0; i < workloads.size(); i++) {
       await("new " + workloads.get(i).name() + " arrive", conditions.get(i)::getAsBoolean);
     }
+  }
+
+  public LightWorkload statements() {
+    return statements;
   }
 
   /** Waits for new commits of the debit bank, whose outbox needs no broker. */

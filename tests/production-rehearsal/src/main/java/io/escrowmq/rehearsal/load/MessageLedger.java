@@ -91,6 +91,15 @@ final class MessageLedger {
         .count();
   }
 
+  /** Counts the ordering keys of the delivered messages with at least this number. */
+  synchronized long keysSince(int number) {
+    return delivered.keySet().stream()
+        .filter(it -> it >= number)
+        .map(it -> sends.get(it).orderingKey())
+        .distinct()
+        .count();
+  }
+
   synchronized Recount recount(String subject) {
     List<String> violations = new ArrayList<>(deliveryViolations);
     for (int number = 0; number < sends.size(); number++) {

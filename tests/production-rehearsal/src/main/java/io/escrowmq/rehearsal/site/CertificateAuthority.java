@@ -42,7 +42,7 @@ public final class CertificateAuthority {
     machine.write(directory + "/ca.crt", Files.readString(certificates.authority()));
   }
 
-  SSLContext clientContext() throws IOException, GeneralSecurityException {
+  public SSLContext clientContext() throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     trusted.setCertificateEntry("ca", TestCertificates.certificateIn(certificates.authority()));

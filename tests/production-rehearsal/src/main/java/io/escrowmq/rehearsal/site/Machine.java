@@ -178,7 +178,7 @@ public final class Machine implements AutoCloseable {
   }
 
   /** Writes a file that only this machine's account can read. */
-  void write(String path, String text) throws IOException {
+  public void write(String path, String text) throws IOException {
     Path file = path(path);
     createDirectories(Objects.requireNonNull(file.getParent()));
     restrict(Files.writeString(file, text), "rw-------");

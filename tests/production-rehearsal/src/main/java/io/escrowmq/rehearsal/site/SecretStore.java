@@ -19,6 +19,7 @@ public final class SecretStore {
             "REPLICATION_PASSWORD",
             "MYSQL_PWD",
             "ADMIN_SECRET",
+            "OPERATOR_SECRET",
             "DEBIT_BANK_SECRET",
             "CREDIT_BANK_SECRET",
             "CARDS_SECRET")

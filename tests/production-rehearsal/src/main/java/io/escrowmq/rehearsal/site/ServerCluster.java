@@ -37,17 +37,12 @@ public final class ServerCluster {
     this.secrets = secrets;
   }
 
-  /**
-   * Lays out an installation on each machine, with the scripts and the jar of a built source tree.
-   */
+  /** Lays out an installation on each machine. */
   void installPrograms(Path tree) throws IOException {
-    Path dist = tree.resolve("tools/packaging/src/main/dist");
     for (Machine machine : machines) {
       machine.prepareService("escrowmq", "/var/run/escrowmq/server.pid");
-      machine.installProgram("mq", Files.readString(dist.resolve("bin/mq")));
-      machine.write("lib/mq.sh", Files.readString(dist.resolve("lib/mq.sh")));
-      Files.createSymbolicLink(
-          machine.path("lib/mq-server.jar"), tree.resolve("mq-server/target/mq-server.jar"));
+      installVersion(machine, tree);
+      machine.setVariable("SERVER", machine.address());
       Files.createSymbolicLink(machine.path("conf"), machine.path("/etc/escrowmq"));
       try (InputStream script =
           Objects.requireNonNull(getClass().getResourceAsStream("systemctl"))) {
@@ -59,6 +54,16 @@ public final class ServerCluster {
       machine.setVariable("MQ_HEAP", "384m");
       machine.setVariable("MQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     }
+  }
+
+  /** Installs the scripts and the jar of a built source tree, in place of a package. */
+  public void installVersion(Machine machine, Path tree) throws IOException {
+    Path dist = tree.resolve("tools/packaging/src/main/dist");
+    machine.installProgram("mq", Files.readString(dist.resolve("bin/mq")));
+    machine.write("lib/mq.sh", Files.readString(dist.resolve("lib/mq.sh")));
+    Files.deleteIfExists(machine.path("lib/mq-server.jar"));
+    Files.createSymbolicLink(
+        machine.path("lib/mq-server.jar"), tree.resolve(ReleaseBuild.SERVER_JAR));
   }
 
   void start(CertificateAuthority authority) throws Exception {
@@ -73,6 +78,10 @@ public final class ServerCluster {
 
   public List<Machine> machines() {
     return machines;
+  }
+
+  public List<Machine> without(Machine absent) {
+    return machines.stream().filter(machine -> !machine.equals(absent)).toList();
   }
 
   /** Returns {@code mq1}, on which the operator works. */
@@ -116,11 +125,22 @@ public final class ServerCluster {
 
   /** Reads a resource below {@code /api/v1} as the administrator. */
   public JsonNode get(Machine server, String resource) throws IOException, InterruptedException {
+    HttpResponse<String> response = getAs("admin", secrets.value("ADMIN_SECRET"), server, resource);
+    if (response.statusCode() != 200) {
+      throw new IOException(
+          server.name() + " responded with " + response.statusCode() + ": " + response.body());
+    }
+    return JSON.readTree(response.body());
+  }
+
+  /** Requests a resource below {@code /api/v1} as any user. */
+  public HttpResponse<String> getAs(String user, String secret, Machine server, String resource)
+      throws IOException, InterruptedException {
     if (server.service().isEmpty()) {
       throw new RehearsalFailure(
           server.name() + " has exited:\n" + server.run("tail -n 30 var/log/escrowmq/server.log"));
     }
-    byte[] login = ("admin:" + secrets.value("ADMIN_SECRET")).getBytes(UTF_8);
+    byte[] login = (user + ":" + secret).getBytes(UTF_8);
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create(
@@ -128,11 +148,6 @@ public final class ServerCluster {
             .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
             .timeout(Duration.ofSeconds(30))
             .build();
-    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (response.statusCode() != 200) {
-      throw new IOException(
-          server.name() + " responded with " + response.statusCode() + ": " + response.body());
-    }
-    return JSON.readTree(response.body());
+    return http.send(request, HttpResponse.BodyHandlers.ofString());
   }
 }

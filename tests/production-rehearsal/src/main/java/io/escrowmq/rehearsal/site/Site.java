@@ -1,9 +1,12 @@
 package io.escrowmq.rehearsal.site;
 
+import io.escrowmq.light.EscrowClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The running installation of the production guide.
@@ -60,6 +63,16 @@ public record Site(
   public void awaitHealthy() throws Exception {
     database.awaitSynchronousStandby();
     servers.awaitServedBy(servers.machines());
+  }
+
+  /** Starts a light client that knows the given name servers. */
+  public EscrowClient connect(List<Machine> nameServers, String user, String secret)
+      throws IOException, GeneralSecurityException {
+    String addresses =
+        nameServers.stream()
+            .map(it -> it.address() + ":" + substitutions.port(9876))
+            .collect(Collectors.joining(";"));
+    return EscrowClient.at(addresses).user(user, secret).tls(authority.clientContext()).start();
   }
 
   private interface MachineFactory {
