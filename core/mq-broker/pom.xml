@@ -76,7 +76,7 @@
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The modules links and simulation use these fixtures. -->
+                <!-- The modules links, mq-node and simulation use these fixtures. -->
                 <id>fixtures</id>
                 <goals>
                   <goal>test-jar</goal>
@@ -84,6 +84,7 @@
                 <configuration>
                   <includes>
                     <include>**/BrokerFixture*</include>
+                    <include>**/CatalogCluster*</include>
                     <include>**/FakeArchiveStorage*</include>
                     <include>**/FakeConnection*</include>
                     <include>**/ManualScheduler*</include>

@@ -56,6 +56,13 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>mq-broker</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
           <scope>test</scope>

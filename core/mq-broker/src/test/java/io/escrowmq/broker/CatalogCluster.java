@@ -81,6 +81,10 @@ public final class CatalogCluster implements AutoCloseable {
     return brokers.get(shard);
   }
 
+  public TimeSource time() {
+    return time;
+  }
+
   public Storage storage(int shard) {
     return stores.get(shard);
   }

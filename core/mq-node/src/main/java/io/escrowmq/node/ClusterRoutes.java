@@ -1,42 +1,53 @@
 package io.escrowmq.node;
 
-import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.broker.catalog.CatalogImage;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogReader;
+import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.StoredTopics;
+import io.escrowmq.node.catalog.BrokerLocator;
+import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic routes of the whole cluster. For each shard, the route comes from the broker if the
- * shard is served locally, and otherwise from the shard's rows. Results are at most one second old,
- * unless the store is not responding. Thread-safe.
+ * The topic routes of the whole cluster. A topic's queues come from one version of the catalog, so
+ * they do not depend on the state of any shard. The shards' own rows count only for a topic that
+ * the catalog lacks. Results are at most one second old, unless the store is not responding.
+ * Thread-safe.
  */
 final class ClusterRoutes implements Routes {
 
   private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_CACHED_TOPICS = 10_000;
+
+  /** A reserved port, on which connections fail. Clients refuse a route with the port 0. */
+  private static final int CLOSED_PORT = 1;
 
   /** How long a route lookup is retried. Shorter than the request timeout of clients. */
   private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -58,18 +69,18 @@ final class ClusterRoutes implements Routes {
   private final ClusterSettings settings;
   private final SharedStore store;
   private final TimeSource time;
+  private final CatalogReader catalog;
   private final IntFunction<@Nullable EscrowNode> local;
   private final Map<String, CachedRoutes> routeCache = new ConcurrentHashMap<>();
   private final Supplier<ClusterView> view;
 
   private final long startedNanos;
-  private final Map<Integer, RemoteBroker> remoteBrokers = new ConcurrentHashMap<>();
-
-  /** A broker on another server. Valid while the shard's lease and address are unchanged. */
-  private record RemoteBroker(ShardState shard, BrokerIdentity broker) {}
+  private final BrokerLocator locator;
+  private final AtomicBoolean refreshing = new AtomicBoolean();
 
   /** The routes of a topic, with the shard states and the time of the lookup. */
-  private record CachedRoutes(List<Route> routes, List<ShardState> shards, long atNanos) {}
+  private record CachedRoutes(
+      List<Route> routes, long catalogVersion, List<ShardState> shards, long atNanos) {}
 
   /** Creates the routes. {@code local} returns the node of a locally served shard. */
   ClusterRoutes(
@@ -77,13 +88,16 @@ final class ClusterRoutes implements Routes {
       SharedStore store,
       TimeSource time,
       IntFunction<@Nullable EscrowNode> local,
-      Supplier<ClusterView> view) {
+      Supplier<ClusterView> view,
+      CatalogReader catalog) {
+    this.catalog = catalog;
     this.view = view;
     this.settings = settings;
     this.store = store;
     this.time = time;
     this.startedNanos = time.nanos();
     this.local = local;
+    this.locator = new BrokerLocator(store, this::unreachable);
   }
 
   ClusterView view() {
@@ -104,7 +118,8 @@ final class ClusterRoutes implements Routes {
   public List<Route> of(String topic) {
     long requestedNanos = time.nanos();
     while (true) {
-      CachedRoutes before = routeCache.get(topic);
+      CachedRoutes before = cached(topic);
+      boolean late = time.nanos() - requestedNanos > LOOKUP_TIMEOUT_NANOS;
       List<ShardState> shardsNow = shards();
       if (before != null && isFresh(before, shardsNow)) {
         return before.routes();
@@ -114,12 +129,16 @@ final class ClusterRoutes implements Routes {
           throw retriableFailure(
               "this server has just started and has not discovered any broker yet");
         }
-        return cache(topic, new CachedRoutes(find(topic, shardsNow), shardsNow, time.nanos()));
+        CatalogImage image = newestImage(topic);
+        return cache(
+            topic,
+            new CachedRoutes(
+                find(topic, image, shardsNow, late), image.version(), shardsNow, time.nanos()));
       } catch (StorageException e) {
         if (before != null) {
           return before.routes();
         }
-        if (time.nanos() - requestedNanos > LOOKUP_TIMEOUT_NANOS) {
+        if (late) {
           throw new BrokerException(
               ErrorCode.NOT_SERVING,
               "the route of topic " + topic + " is not available yet: " + e.getMessage(),
@@ -128,6 +147,50 @@ final class ClusterRoutes implements Routes {
         }
         time.sleep(RETRY_BACKOFF);
       }
+    }
+  }
+
+  @Override
+  public Optional<TopicLayout> layout(String topic) {
+    return catalog.image().topic(topic).map(PlacedTopic::layout);
+  }
+
+  /** A route must never be older than the {@link #layout} that a caller has read before. */
+  private @Nullable CachedRoutes cached(String topic) {
+    CachedRoutes known = routeCache.get(topic);
+    return known != null && known.catalogVersion() == catalog.image().version() ? known : null;
+  }
+
+  /** For a known topic, at most one lookup waits for shard 0, and none fails with that shard. */
+  private CatalogImage newestImage(String topic) {
+    if (!knows(catalog.image(), topic)) {
+      return catalog.refresh();
+    }
+    if (!refreshing.compareAndSet(false, true)) {
+      return catalog.image();
+    }
+    try {
+      return readOr(catalog::refresh, catalog::image);
+    } finally {
+      refreshing.set(false);
+    }
+  }
+
+  private boolean knows(CatalogImage image, String topic) {
+    return image.isActive()
+        && (image.topic(topic).filter(it -> !it.configs().isEmpty()).isPresent()
+            || virtualRoute(image, topic, 0).isPresent());
+  }
+
+  /** Reads a shard's rows, or the catalog's copy of them if the shard is unreadable. */
+  private <T> T readOr(Supplier<T> rows, Supplier<T> fromCatalog) {
+    try {
+      return rows.get();
+    } catch (StorageException e) {
+      if (!catalog.image().isActive()) {
+        throw e;
+      }
+      return fromCatalog.get();
     }
   }
 
@@ -177,10 +240,19 @@ final class ClusterRoutes implements Routes {
     for (ShardState shard : shards()) {
       EscrowNode node = local.apply(shard.shard());
       List<TopicConfig> here =
-          node != null ? node.broker().topics().list() : stored(shard.shard()).list();
+          node != null
+              ? node.broker().topics().list()
+              : readOr(() -> stored(shard.shard()).list(), () -> placedTopics(shard.shard()));
       here.forEach(topic -> all.putIfAbsent(topic.name(), topic));
     }
     return List.copyOf(all.values());
+  }
+
+  private List<TopicConfig> placedTopics(int shard) {
+    CatalogImage image = catalog.image();
+    return image.topicNames().stream()
+        .flatMap(name -> placedRoute(image, name, shard).stream())
+        .toList();
   }
 
   @Override
@@ -197,20 +269,68 @@ final class ClusterRoutes implements Routes {
    * temporarily lost queues, consumers would rebalance and ordered messages would move to other
    * queues.
    */
-  private List<Route> find(String topic, List<ShardState> all) {
-    List<Route> found = new ArrayList<>();
+  private List<Route> find(String topic, CatalogImage image, List<ShardState> all, boolean late) {
+    SortedMap<Integer, Route> found = new TreeMap<>();
+    boolean known = knows(image, topic);
     for (ShardState shard : all) {
-      EscrowNode node = local.apply(shard.shard());
+      int number = shard.shard();
       Optional<TopicConfig> config =
-          node != null ? node.broker().topics().route(topic) : stored(shard.shard()).route(topic);
-      if (config.isEmpty() && node == null && isOutdated(shard.shard())) {
-        throw retriableFailure(
-            "this server's copy of shard " + shard.shard() + " is not up to date");
-      }
-      config.ifPresent(
-          known -> broker(shard).ifPresent(broker -> found.add(new Route(broker, known))));
+          known && number < image.shardCount()
+              ? placedRoute(image, topic, number).or(() -> virtualRoute(image, topic, number))
+              : ownRoute(image, topic, number);
+      config
+          .flatMap(it -> broker(shard).map(broker -> new Route(broker, it)))
+          .ifPresent(it -> found.put(number, it));
     }
-    return List.copyOf(found);
+    image.topic(topic).ifPresent(placed -> addUnopened(placed, found, late));
+    return List.copyOf(found.values());
+  }
+
+  /** A new shard usually gets its first address within moments, so the lookup waits for it. */
+  private void addUnopened(PlacedTopic topic, Map<Integer, Route> found, boolean late) {
+    topic
+        .configs()
+        .forEach((shard, config) -> {
+          if (!late && !found.containsKey(shard)) {
+            throw retriableFailure("shard " + shard + " has not been served yet");
+          }
+          found.computeIfAbsent(shard, _ -> new Route(unreachable(shard), config));
+        });
+  }
+
+  private static Optional<TopicConfig> placedRoute(CatalogImage image, String topic, int shard) {
+    return image.topic(topic).map(it -> it.configs().get(shard));
+  }
+
+  private Optional<TopicConfig> virtualRoute(CatalogImage image, String topic, int shard) {
+    return StoredTopics.virtualRoute(
+            brokerSettings(shard),
+            group -> image.rowOn(shard, CatalogKind.GROUP, group).isPresent(),
+            topic)
+        .flatMap(it -> image.routeOn(shard, it));
+  }
+
+  /** Returns the route in a shard's own rows. */
+  private Optional<TopicConfig> ownRoute(CatalogImage image, String topic, int shard) {
+    EscrowNode node = local.apply(shard);
+    Optional<TopicConfig> config =
+        node != null
+            ? node.broker().topics().route(topic)
+            : readOr(() -> stored(shard).route(topic), Optional::empty);
+    if (config.isEmpty()
+        && node == null
+        && (shard == 0 || !image.isActive())
+        && isOutdated(shard)) {
+      throw retriableFailure("this server's copy of shard " + shard + " is not up to date");
+    }
+    return config.filter(_ -> !awaitsCatalog(image, shard)).flatMap(it -> image.routeOn(shard, it));
+  }
+
+  /** A shard that is added during an upgrade must not attract the keys of sagas. */
+  private boolean awaitsCatalog(CatalogImage image, int shard) {
+    return !image.isActive()
+        && shard > 0
+        && CatalogReader.isJoining(store.tables(shard), store.tables(0));
   }
 
   /** Returns a consumer group's configuration from the first broker that has the group. */
@@ -222,7 +342,13 @@ final class ClusterRoutes implements Routes {
   private Optional<GroupConfig> group(ShardState shard, String name) {
     EscrowNode node = local.apply(shard.shard());
     return node == null
-        ? stored(shard.shard()).group(name)
+        ? readOr(
+            () -> stored(shard.shard()).group(name),
+            () ->
+                catalog
+                    .image()
+                    .group(name)
+                    .map(it -> StoredTopics.withDefaults(it, brokerSettings(shard.shard()))))
         : node.broker().operations().groups().find(name);
   }
 
@@ -259,33 +385,24 @@ final class ClusterRoutes implements Routes {
    */
   private Optional<BrokerIdentity> broker(ShardState shard) {
     EscrowNode node = local.apply(shard.shard());
-    if (node != null) {
-      return Optional.of(node.broker().identity());
-    }
-    RemoteBroker known = remoteBrokers.get(shard.shard());
-    if (known != null && known.shard().equals(shard)) {
-      return Optional.of(known.broker());
-    }
-    Tables tables = store.tables(shard.shard());
-    Optional<InetSocketAddress> address =
-        shard.address().isEmpty()
-            ? StoredAddresses.last(tables)
-            : Optional.of(StoredAddresses.parse(shard.address()));
-    return address.map(at -> {
-      var broker = settings.nodes().of(shard.shard(), false).broker();
-      BrokerIdentity found =
-          new BrokerIdentity(
-              broker.cluster(),
-              broker.name(),
-              broker.region(),
-              at,
-              StoredAddresses.read(tables, at));
-      remoteBrokers.put(shard.shard(), new RemoteBroker(shard, found));
-      return found;
-    });
+    return node == null ? locator.find(shard) : Optional.of(node.broker().identity());
+  }
+
+  /** Keeps a broker without any known address in the routes. */
+  private BrokerIdentity unreachable(int shard) {
+    BrokerSettings broker = brokerSettings(shard);
+    InetSocketAddress nowhere =
+        AdvertisedAddress.of(settings.nodes().of(shard, false).advertisedAddress(), CLOSED_PORT);
+    Map<String, InetSocketAddress> protocols = new TreeMap<>();
+    settings.nameServerOptions().keySet().forEach(protocol -> protocols.put(protocol, nowhere));
+    return new BrokerIdentity(broker.cluster(), broker.name(), broker.region(), nowhere, protocols);
+  }
+
+  private BrokerSettings brokerSettings(int shard) {
+    return settings.nodes().of(shard, false).broker();
   }
 
   private StoredTopics stored(int shard) {
-    return new StoredTopics(settings.nodes().of(shard, false).broker(), store.tables(shard));
+    return new StoredTopics(brokerSettings(shard), store.tables(shard));
   }
 }

@@ -92,7 +92,8 @@ public final class ClusterServer implements RunningServer {
             tables -> ClusterAuthority.load(tables, settings.broker(), context.time()),
             () -> localNodes().findAny().isPresent());
     this.routes =
-        new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
+        new ClusterRoutes(
+            cluster, store, context.time(), this::nodeOf, leaseManager::view, catalog.reader());
     this.shardNodeOpener =
         new ShardNodeOpener(
             cluster,
@@ -371,6 +372,11 @@ public final class ClusterServer implements RunningServer {
               .formatted(ClusterSettings.MAX_SHARDS));
     }
     if (shards > before) {
+      if (!catalog().refresh().isActive()) {
+        throw StorageException.refused(
+            "no shard was added, because the cluster has no catalog yet, so keys would move",
+            "Upgrade all servers, wait until every shard is served, and try again.");
+      }
       store.leases().grow(shards);
     }
     return before;

@@ -28,7 +28,7 @@ final class SharedStorePeers implements PeerShards {
 
   @Override
   public int count() {
-    return Math.max(self + 1, Math.max(routes.shardCount(), routes.shards().size()));
+    return Math.max(self + 1, routes.shardCount());
   }
 
   @Override

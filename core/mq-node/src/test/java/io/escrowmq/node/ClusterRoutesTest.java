@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -81,7 +82,8 @@ final class ClusterRoutesTest {
             store,
             TimeSource.system(),
             _ -> null,
-            () -> new ClusterView(shards, List.of(), error));
+            () -> new ClusterView(shards, List.of(), error),
+            new CatalogReader(() -> store.tables(0)));
   }
 
   @AfterEach

@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Storage;
@@ -49,7 +50,13 @@ final class ShardFencingTest {
             NodeEnvironment.of(new StorageContext(time, Disk.real())),
             BackgroundWork.THREADS,
             store,
-            new ClusterRoutes(settings, store, time, _ -> null, () -> manager.view()),
+            new ClusterRoutes(
+                settings,
+                store,
+                time,
+                _ -> null,
+                () -> manager.view(),
+                new CatalogReader(() -> store.tables(0))),
             List.of(),
             new SharedSettingsCheck("a", _ -> false));
     manager =

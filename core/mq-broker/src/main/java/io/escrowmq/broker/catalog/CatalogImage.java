@@ -41,6 +41,11 @@ public final class CatalogImage {
     return head.version();
   }
 
+  /** Returns the number of shards when this version was written. */
+  public int shardCount() {
+    return head.shards();
+  }
+
   /** Returns the names of the topics that some shard stores, in order. */
   public List<String> topicNames() {
     return entries(CatalogKind.TOPIC)

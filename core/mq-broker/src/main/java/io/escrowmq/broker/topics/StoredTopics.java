@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Reads the topics of a broker on another server from its rows in the shared store. Blocking,
@@ -38,7 +39,18 @@ public final class StoredTopics {
     Optional<TableRow> row = tables.get(TopicCodec.TABLE, TopicCodec.key(topic));
     return row.isPresent()
         ? row.map(TopicCodec::decode)
-        : new VirtualTopicRoutes(settings, this::knowsGroup).route(topic);
+        : virtualRoute(settings, this::knowsGroup, topic);
+  }
+
+  /** Returns the route that a broker offers for a name that it does not store as a topic. */
+  public static Optional<TopicConfig> virtualRoute(
+      BrokerSettings settings, Predicate<String> knownGroup, String topic) {
+    return new VirtualTopicRoutes(settings, knownGroup).route(topic);
+  }
+
+  /** Completes a stored group with a broker's defaults. */
+  public static GroupConfig withDefaults(GroupConfig stored, BrokerSettings settings) {
+    return GroupTable.resolved(stored, settings.topics());
   }
 
   /** Returns all configured topics in name order. */
@@ -50,7 +62,7 @@ public final class StoredTopics {
     return tables
         .get(GroupTable.TABLE, GroupCodec.key(name))
         .map(GroupCodec::decode)
-        .map(group -> GroupTable.resolved(group, settings.topics()));
+        .map(group -> withDefaults(group, settings));
   }
 
   private boolean knowsGroup(String group) {
