@@ -331,8 +331,11 @@ public final class BrokerInspection {
               group,
               lags.status(group).pausedAt().map(Instant::toEpochMilli).orElse(null),
               DetailsLink.group(group));
-      case SLOW ->
-          addCounted(Code.GROUP_SLOW, it.messages(), group, since, DetailsLink.group(group));
+      case SLOW -> {
+        boolean waits = !lags.status(group).resizeWaits().isEmpty();
+        Code code = waits ? Code.GROUP_AWAITS_RESIZE : Code.GROUP_SLOW;
+        addCounted(code, it.messages(), group, since, DetailsLink.group(group));
+      }
     }
   }
 

@@ -29,6 +29,10 @@ public final class CountedFindingTexts {
           case GROUP_BLOCKED ->
               subject + " consumes in order and is blocked by a message; its lag is " + count;
           case GROUP_PAUSED -> subject + " is paused; its lag is " + count;
+          case GROUP_AWAITS_RESIZE ->
+              subject
+                  + " consumes in order, and must first finish all queues from before a resize; its lag is "
+                  + count;
           case GROUP_SLOW -> subject + " is not keeping up: it is " + messages + " behind";
           case GROUP_ABANDONED ->
               "%s has %s to consume and has had no consumer for days: delete the group if it is no longer needed"

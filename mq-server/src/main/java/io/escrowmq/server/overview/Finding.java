@@ -141,6 +141,8 @@ public record Finding(
     GROUP_PAUSED(Severity.LOOK),
     /** A group does not keep up. */
     GROUP_SLOW(Severity.LOOK),
+    /** An ordered group lags, and has not finished the messages from before a resize. */
+    GROUP_AWAITS_RESIZE(Severity.LOOK),
     /** A group reads a topic both by POP and by queue, so it handles messages twice. */
     GROUP_MIXED_MODES(Severity.ACT),
     /** Clients of a group share a client id, so they all receive the same messages. */

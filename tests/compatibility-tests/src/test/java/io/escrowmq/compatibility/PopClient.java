@@ -28,10 +28,15 @@ final class PopClient {
   }
 
   List<MessageExt> pop(int max) throws Exception {
+    return pop(max, false);
+  }
+
+  List<MessageExt> pop(int max, boolean ordered) throws Exception {
     PopMessageRequestHeader header = new PopMessageRequestHeader();
     header.setConsumerGroup(group);
     header.setTopic(topic);
     header.setQueueId(-1);
+    header.setOrder(ordered);
     header.setMaxMsgNums(max);
     header.setInvisibleTime(INVISIBLE_MS);
     header.setPollTime(0);

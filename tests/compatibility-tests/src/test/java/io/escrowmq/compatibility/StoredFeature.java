@@ -99,6 +99,7 @@ interface StoredFeature {
               new StoredLinks(server, clients, folder),
               new StoredSagas(clients),
               new StoredBatch(clients),
+              new StoredResize(clients),
               new StoredDevices(server, clients),
               new StoredDeviceExchanges(server, clients),
               new StoredStreams(server, clients),

@@ -35,6 +35,7 @@ final class OverviewMerge implements MergeFunction {
           "GROUP_FAILING",
           "GROUP_BLOCKED",
           "GROUP_PAUSED",
+          "GROUP_AWAITS_RESIZE",
           "GROUP_SLOW");
 
   @Override
