@@ -77,7 +77,8 @@ public final class ClusterCatalog implements BrokerFeature {
           }
         });
     topics.setPlacement(
-        new PlacementLookup(() -> peers.count() > 1, this::placedElsewhere, this::awaitAdoption));
+        new PlacementLookup(
+            () -> peers.count() > 1, this::placedElsewhere, this::awaitAdoption, this::refresh));
   }
 
   private Optional<TopicConfig> placedElsewhere(String topic) {

@@ -25,6 +25,7 @@ final class EntryEditor {
   private final List<Optional<Bytes>> rows = new ArrayList<>();
   private final SortedSet<Integer> unplaced;
   private Optional<Bytes> common;
+  private Optional<TopicLayout> formerLayout;
   private boolean directed;
   private boolean ifAbsent;
   private boolean deleted;
@@ -35,6 +36,7 @@ final class EntryEditor {
     this.tables = tables;
     this.unplaced = new TreeSet<>(base.unplaced());
     this.common = base.common();
+    this.formerLayout = base.layout();
     this.ifAbsent = base.directive().ifAbsent();
     this.withOffsets = base.directive().withOffsets();
     IntStream.range(0, shards).mapToObj(base::rowOn).forEach(rows::add);
@@ -98,6 +100,8 @@ final class EntryEditor {
 
   /** Gives an automatically created object to the shards that lack it. */
   void spread() {
+    // The first messages were routed by the creating shard's queues, so spreading is a resize.
+    formerLayout = key().is(CatalogKind.TOPIC) ? layout(unplaced) : formerLayout;
     Optional<Bytes> created = firstRow();
     rows.replaceAll(row -> row.or(() -> created));
     directed = true;
@@ -173,7 +177,7 @@ final class EntryEditor {
             .toList();
     return firstRow()
         .map(_ ->
-            base.layout()
+            formerLayout
                 .filter(_ -> !deleted)
                 .map(it -> it.resized(queues))
                 .orElseGet(() -> TopicLayout.first(queues)));

@@ -85,6 +85,10 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
    * @param checked whether this shard has answered a check of the change
    */
   void follow(CatalogEntry entry, Optional<Bytes> row, boolean checked) {
+    changes.withLayout(entry.key().name(), entry.layout(), () -> store(entry, row, checked));
+  }
+
+  private void store(CatalogEntry entry, Optional<Bytes> row, boolean checked) {
     String name = entry.key().name();
     if (row.isPresent() && entry.directive().ifAbsent()) {
       changes.createIfAbsent(decode(name, row.get()));

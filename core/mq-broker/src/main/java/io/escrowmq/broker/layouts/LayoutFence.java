@@ -4,12 +4,16 @@ import io.escrowmq.broker.writes.WriteBarrier;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Registration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,6 +27,7 @@ public final class LayoutFence {
   private final WriteBarrier barrier = new WriteBarrier();
   private final Function<String, LayoutState> states;
   private final int shard;
+  private final Collection<String> suspended = new CopyOnWriteArrayList<>();
 
   LayoutFence(Function<String, LayoutState> states, int shard) {
     this.states = states;
@@ -48,9 +53,10 @@ public final class LayoutFence {
    * wait.
    */
   public void check(SendRequest request) {
-    if (!isKeyed(request)) {
+    if (!isKeyed(request) || MessageOrigin.isRetryOrDeadLetter(request.topic())) {
       return;
     }
+    boolean isSuspended = suspended.contains(request.topic());
     LayoutState state = states.apply(request.topic());
     LayoutRow row = state.row();
     int version = request.layoutVersion();
@@ -61,7 +67,11 @@ public final class LayoutFence {
               .formatted(version, request.topic(), row.version()),
           "Fetch the route of the topic, and send the message again.");
     }
-    if (state.switching() || !row.peersSwitched()) {
+    checkOpen(request, row, isSuspended || state.switching());
+  }
+
+  private void checkOpen(SendRequest request, LayoutRow row, boolean switching) {
+    if (switching || !row.peersSwitched()) {
       throw resizing(
           request,
           "not all of its brokers have the new layout yet",
@@ -103,8 +113,13 @@ public final class LayoutFence {
         .orElse(request);
   }
 
+  Registration suspend(String topic) {
+    suspended.add(topic);
+    return () -> suspended.remove(topic);
+  }
+
   /** Waits for the keyed sends that have passed their check. */
-  void awaitSends() {
+  synchronized void awaitSends() {
     barrier.await();
   }
 

@@ -3,7 +3,7 @@ package io.escrowmq.broker.layouts;
 /**
  * A topic's layout in memory.
  *
- * @param switching whether a new row is being written, or the outcome of that write is unknown
+ * @param switching whether a new layout is being applied
  */
 record LayoutState(LayoutRow row, LateMessages late, boolean switching) {
 

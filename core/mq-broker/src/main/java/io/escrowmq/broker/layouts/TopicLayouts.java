@@ -4,11 +4,11 @@ import io.escrowmq.broker.layouts.LateMessages.LateMessage;
 import io.escrowmq.broker.layouts.LayoutRow.Epoch;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.messages.TopicLayout.Target;
 import io.escrowmq.spi.storage.Bytes;
@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -56,7 +58,7 @@ public final class TopicLayouts implements BrokerFeature {
   private final ShardTopics topics;
   private final LayoutFence fence;
   private final Map<String, LayoutState> states = new ConcurrentHashMap<>();
-  private final OverdueWrites overdue = new OverdueWrites();
+
   private final AtomicBoolean pollScheduled = new AtomicBoolean();
   private volatile Consumer<String> listener = _ -> {};
   private volatile boolean closed;
@@ -120,34 +122,40 @@ public final class TopicLayouts implements BrokerFeature {
 
   /**
    * Switches a topic to a layout. Blocks, but does not wait for other shards or for transactions.
+   * After a failure, keyed sends wait until the call is repeated.
    *
-   * @param write stores the given rows atomically with the topic's configuration, and updates the
-   *     cached topic. Gets no rows if the topic has the layout already
+   * @param storeTopic stores the topic's configuration, also if the layout is unchanged
    */
-  public synchronized void apply(String topic, TopicLayout layout, Consumer<List<Mutation>> write) {
-    reloadIfUnknown(topic);
+  public synchronized void apply(String topic, TopicLayout layout, Runnable storeTopic) {
     LayoutState before = state(topic);
-    if (find(topic).map(layout::equals).orElse(layout.version() == TopicLayout.FIRST_VERSION)) {
-      write.accept(List.of());
+    boolean same =
+        find(topic).map(layout::equals).orElse(layout.version() == TopicLayout.FIRST_VERSION);
+    if (MessageOrigin.isRetryOrDeadLetter(topic) || (same && !before.switching())) {
+      storeTopic.run();
       return;
     }
     states.put(topic, new LayoutState(before.row(), before.late(), true));
-    try {
+    fence.awaitSends();
+    storeTopic.run();
+    LayoutState next = resized(topic, before, layout);
+    StoreWrites.atomic(storage, next.row().put(topic));
+    states.put(topic, next);
+    LOG.info(
+        "topic {} has layout {}, with the queues {} by shard",
+        topic,
+        layout.version(),
+        layout.queues());
+    listener.accept(topic);
+    poll(0);
+  }
+
+  /**
+   * Makes keyed sends wait during a change of the queues, after which a layout is applied. Blocks.
+   */
+  public <T> T suspendingKeyedSends(String topic, Supplier<T> change) {
+    try (Registration _ = fence.suspend(topic)) {
       fence.awaitSends();
-      LayoutState next = resized(topic, before, layout);
-      write.accept(List.of(next.row().put(topic)));
-      states.put(topic, next);
-      LOG.info(
-          "topic {} has layout {}, with the queues {} by shard",
-          topic,
-          layout.version(),
-          layout.queues());
-    } catch (RuntimeException e) {
-      overdue.track(e);
-      throw e;
-    } finally {
-      listener.accept(topic);
-      poll(0);
+      return change.get();
     }
   }
 
@@ -201,13 +209,6 @@ public final class TopicLayouts implements BrokerFeature {
         .toList();
   }
 
-  private void reloadIfUnknown(String topic) {
-    if (state(topic).switching()) {
-      overdue.requireNone();
-      load(topic, LayoutRow.read(storage.tables(), topic));
-    }
-  }
-
   /** Deletes the row of a topic that is being deleted, and has no messages. Blocks. */
   public synchronized void delete(String topic) {
     if (states.containsKey(topic)) {
@@ -223,9 +224,11 @@ public final class TopicLayouts implements BrokerFeature {
     states.keySet().forEach(this::update);
   }
 
-  synchronized void update(String topic) {
-    reloadIfUnknown(topic);
+  private synchronized void update(String topic) {
     LayoutState state = state(topic);
+    if (state.switching()) {
+      return;
+    }
     LateMessages late = state.late().undecided(storage.escrow());
     Map<Integer, QueueBounds> known = new HashMap<>();
     int readQueues = topics.readQueues().applyAsInt(topic);

@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +68,18 @@ public final class ClusterTopicChanges {
     topics.creator().createAndAwait(topic);
   }
 
+  /** Runs the step that stores a topic, and switches to the topic's layout, if it has one. */
+  public void withLayout(String name, Optional<TopicLayout> layout, Runnable storeTopic) {
+    synchronized (service) {
+      if (layout.isPresent()) {
+        topics.layouts().apply(name, layout.get(), storeTopic);
+      } else {
+        storeTopic.run();
+        topics.layouts().delete(name);
+      }
+    }
+  }
+
   /** Stores a topic. Without an inspection, removed queues stay readable if they have messages. */
   public void store(TopicConfig topic, boolean inspected) {
     synchronized (service) {
@@ -103,6 +116,7 @@ public final class ClusterTopicChanges {
                     service.erase(name, List.of());
                     return known;
                   }));
+      topics.layouts().delete(name);
     }
   }
 

@@ -14,13 +14,15 @@ import java.util.function.Function;
  * @param placedElsewhere returns a topic that only other shards have; does not block
  * @param awaitAdoption waits briefly until the catalog has this broker's row of a topic, because
  *     routes come from the catalog
+ * @param refreshCatalog applies the newest catalog, which a single broker creates if necessary
  */
 public record PlacementLookup(
     BooleanSupplier hasPeers,
     Function<String, Optional<TopicConfig>> placedElsewhere,
-    Consumer<String> awaitAdoption) {
+    Consumer<String> awaitAdoption,
+    Runnable refreshCatalog) {
   static final PlacementLookup NONE =
-      new PlacementLookup(() -> false, _ -> Optional.empty(), _ -> {});
+      new PlacementLookup(() -> false, _ -> Optional.empty(), _ -> {}, () -> {});
 
   List<Mutation> marker(CreationMarker marker, String table, String name) {
     return hasPeers.getAsBoolean() ? List.of(marker.put(table, name)) : List.of();

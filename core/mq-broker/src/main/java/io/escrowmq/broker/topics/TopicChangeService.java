@@ -99,6 +99,18 @@ public final class TopicChangeService implements TopicChanges {
 
   @Override
   public Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
+    TopicConfig before = topics.find(topic.name());
+    if (before == null || before.writeQueues() == topic.writeQueues()) {
+      return updateOwn(topic, removed, maxUnread);
+    }
+    // The catalog needs the former queues to recognize the resize.
+    topics.placement().refreshCatalog().run();
+    return topics
+        .layouts()
+        .suspendingKeyedSends(topic.name(), () -> updateOwn(topic, removed, maxUnread));
+  }
+
+  private Effect updateOwn(TopicConfig topic, RemovedQueues removed, long maxUnread) {
     return changeOwn(
         topic.name(),
         () -> {
