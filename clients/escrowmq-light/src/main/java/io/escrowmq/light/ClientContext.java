@@ -63,10 +63,10 @@ record ClientContext(
    * Sends a long poll, with the deadline extended by the time for which the broker may suspend the
    * request.
    */
-  CompletableFuture<InboundFrame> sendLongPoll(RetryingRequest.Operation operation) {
+  CompletableFuture<InboundFrame> sendLongPoll(RetryingRequest.FixedOperation fixedOperation) {
     return RetryingRequest.begin(
         transport,
-        operation,
+        fixedOperation,
         transport.deadline() + TimeUnit.MILLISECONDS.toNanos(ConsumerGroupSpec.LONG_POLL_MS),
         false);
   }

@@ -199,77 +199,9 @@ final class QueueOwnership {
                     : queueOffsetTracker.committableOffset(),
                 longPoll)
             .with("recordBatches", recordBatches);
-    RetryingRequest.FixedOperation pull =
+    return clientContext.sendLongPoll(
         readOnlyOperation(
-            request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed());
-    return needsLock() ? pullLocked(pull) : clientContext.sendLongPoll(pull);
-  }
-
-  /**
-   * Pulls only on the connection of the lock. A restarted broker has lost the lock, and would not
-   * know that the group must wait for the backlog of a resized topic.
-   */
-  private CompletableFuture<InboundFrame> pullLocked(RetryingRequest.FixedOperation pull) {
-    LockedPull operation = new LockedPull(pull);
-    return clientContext
-        .sendLongPoll(operation)
-        .exceptionallyCompose(failure ->
-            operation.unlocked
-                ? ClientFutures.allCompleted(List.of(renewal))
-                    .thenCompose(ended -> lock())
-                    .thenCompose(acquired ->
-                        acquired
-                            ? pullLocked(pull)
-                            : CompletableFuture.failedFuture(
-                                new ClientException(
-                                    ClientException.Kind.UNAVAILABLE,
-                                    "another member has locked " + queue)))
-                : CompletableFuture.failedFuture(failure));
-  }
-
-  private final class LockedPull implements RetryingRequest.Operation {
-    private final RetryingRequest.FixedOperation pull;
-    private volatile boolean unlocked;
-
-    LockedPull(RetryingRequest.FixedOperation pull) {
-      this.pull = pull;
-    }
-
-    @Override
-    public boolean isSupported(ClientTcpConnection connection, boolean repeated) {
-      unlocked = !connection.equals(lockConnection);
-      return !unlocked;
-    }
-
-    @Override
-    public ServerChannel channel() {
-      return broker;
-    }
-
-    @Override
-    public OutboundRequest request(boolean repeated) {
-      return pull.request(repeated);
-    }
-
-    @Override
-    public String description() {
-      return pull.description();
-    }
-
-    @Override
-    public boolean isReadOnly() {
-      return true;
-    }
-
-    @Override
-    public boolean expects(int code) {
-      return pull.expects(code);
-    }
-
-    @Override
-    public boolean isWanted() {
-      return pull.isWanted();
-    }
+            request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));
   }
 
   /**

@@ -72,7 +72,10 @@ final class AuditLogTest {
     MessageBroker broker = fixture.broker;
     Map<String, Runnable> changes = new LinkedHashMap<>();
     changes.put("topic.create", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    changes.put("topic.update", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
+    changes.put(
+        "topic.update",
+        () ->
+            broker.topics().createOrUpdate(new TopicConfig("orders", 4, 2, 6, 0, false, Map.of())));
     changes.put(
         "group.create",
         () -> broker.operations().groups().createOrUpdate(GroupConfig.of("billing", 3)));

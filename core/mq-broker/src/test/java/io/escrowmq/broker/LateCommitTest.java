@@ -68,8 +68,10 @@ final class LateCommitTest {
 
   @Test
   void aTopicStaysClosedUntilItsDeletionIsKnown() {
+    fixture.broker.catalog().refresh();
     commitLate(() -> fixture.topic("orders", 3));
     assertThat(fixture.broker.topics().configured("orders")).contains(TopicConfig.of("orders", 3));
+    fixture.pass(Duration.ofSeconds(1));
     missDeadline(() -> fixture.broker.topics().delete("orders"));
     assertThat(codeOf(() -> fixture.topic("orders", 2))).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(codeOf(() -> fixture.send("orders", "m"))).isEqualTo(ErrorCode.OVERLOADED);

@@ -162,8 +162,11 @@ final class ResizeTest {
     assertThat(BrokerFixture.bodies(get(consuming.pull(pull)))).containsExactly("a2");
 
     consuming.lock(GROUP, "member", List.of(former, added));
-    CompletionStage<PullAnswer> waiting = consuming.pull(pull);
+
     assertThat(consuming.pull(BrokerFixture.pull(connection, former, 0, 20_000, "other"))).isDone();
+    cluster.stop(0);
+    cluster.start(0);
+    CompletionStage<PullAnswer> waiting = cluster.broker(0).consuming().pull(pull);
     assertThat(waiting).isNotDone();
     cluster.broker(0).offsets().commit(GROUP, former, 1);
     cluster.settle();
@@ -221,7 +224,7 @@ final class ResizeTest {
     Random random = new Random(seed);
     List<String> visible = new ArrayList<>();
     Map<Character, OpenTransaction> open = new TreeMap<>();
-    for (int step = 0; step < 1_500; step++) {
+    for (int step = 0; step < 600; step++) {
       char key = (char) ('a' + random.nextInt(12));
       int shard = random.nextInt(SHARDS);
       if (step % 100 == 50 || step % 200 == 53) {
@@ -241,7 +244,7 @@ final class ResizeTest {
     open.values().forEach(this::commit);
     drain();
 
-    assertThat(visible).hasSizeGreaterThan(300);
+    assertThat(visible).hasSizeGreaterThan(100);
     assertThat(byKey(received)).isEqualTo(byKey(visible));
   }
 

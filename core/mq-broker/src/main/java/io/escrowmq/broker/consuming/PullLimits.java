@@ -1,5 +1,6 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.layouts.LockingGroups;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -85,7 +86,15 @@ final class PullLimits {
   }
 
   private boolean isGated(PullRequest request) {
-    return gate.isResized(request.queue().topic())
-        && locks.holder(request.consumerGroup(), request.queue()).isPresent();
+    String topic = request.queue().topic();
+    if (!gate.isResized(topic)) {
+      return false;
+    }
+    LockingGroups stored = checks.topics().layouts().lockingGroups();
+    if (locks.holder(request.consumerGroup(), request.queue()).isPresent()) {
+      stored.add(topic, request.consumerGroup());
+      return true;
+    }
+    return locks.mayLackLocks() && stored.contains(topic, request.consumerGroup());
   }
 }

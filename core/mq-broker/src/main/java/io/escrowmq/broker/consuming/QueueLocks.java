@@ -21,11 +21,18 @@ public final class QueueLocks {
 
   private final TimeSource time;
   private final long leaseNanos;
+  private final long startedNanos;
   private final Map<String, Map<QueueId, Lease>> groups = new HashMap<>();
 
   QueueLocks(TimeSource time, Duration lease) {
     this.time = time;
     this.leaseNanos = lease.toNanos();
+    this.startedNanos = time.nanos();
+  }
+
+  /** Whether clients may still rely on locks from before this broker's start. */
+  boolean mayLackLocks() {
+    return time.nanos() - startedNanos < leaseNanos;
   }
 
   synchronized Set<QueueId> lock(String group, String clientId, Collection<QueueId> queues) {

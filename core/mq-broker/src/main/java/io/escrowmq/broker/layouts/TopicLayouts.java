@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ public final class TopicLayouts implements BrokerFeature {
   private final BrokerRuntime runtime;
   private final ShardTopics topics;
   private final LayoutFence fence;
+  private final LockingGroups lockingGroups;
   private final Map<String, LayoutState> states = new ConcurrentHashMap<>();
 
   private final AtomicBoolean pollScheduled = new AtomicBoolean();
@@ -81,14 +83,22 @@ public final class TopicLayouts implements BrokerFeature {
     this.runtime = runtime;
     this.topics = topics;
     this.fence = new LayoutFence(this::state, runtime.peers().self());
-    TableScan.all(storage.tables(), LayoutRow.TABLE)
-        .forEach(row -> load(row.key().asUtf8(), LayoutRow.decode(row)));
+    this.lockingGroups = new LockingGroups(storage);
+    for (TableRow row : TableScan.all(storage.tables(), LayoutRow.TABLE)) {
+      if (!lockingGroups.load(row)) {
+        load(row.key().asUtf8(), LayoutRow.decode(row));
+      }
+    }
   }
 
   private void load(String topic, LayoutRow row) {
     LateMessages late =
         row.isSettled() ? LateMessages.NONE : lateMessages(topic, it -> row.isOpen(it.queue()));
     states.put(topic, new LayoutState(row, late, false));
+  }
+
+  public LockingGroups lockingGroups() {
+    return lockingGroups;
   }
 
   public LayoutFence fence() {
@@ -212,6 +222,7 @@ public final class TopicLayouts implements BrokerFeature {
   /** Deletes the row of a topic that is being deleted, and has no messages. Blocks. */
   public synchronized void delete(String topic) {
     if (states.containsKey(topic)) {
+      lockingGroups.delete(topic);
       StoreWrites.atomic(
           storage,
           WriteBatch.of(new Mutation.Delete(LayoutRow.TABLE, Bytes.utf8(topic))),
@@ -277,7 +288,7 @@ public final class TopicLayouts implements BrokerFeature {
         update(topic);
       } catch (BrokerException | StorageException e) {
         // The periodic update logs and counts a failure that persists.
-        LOG.debug("the resize of topic {} cannot proceed", topic, e);
+        LOG.debug("the resize of topic {} cannot proceed: {}", topic, e.getMessage());
       }
     }
     if (!unsettledTopics().isEmpty() && pollScheduled.compareAndSet(false, true)) {
