@@ -227,11 +227,20 @@ final class ServerClients implements AutoCloseable {
     return JSON.readTree(request(method, path, json));
   }
 
+  /** Posts without naming a broker. */
+  JsonNode postToCluster(String path, String json) throws IOException, InterruptedException {
+    return JSON.readTree(request("POST", path, json, ""));
+  }
+
   private String request(String method, String path, String json)
       throws IOException, InterruptedException {
+    return request(method, path, json, brokerParameter);
+  }
+
+  private String request(String method, String path, String json, String parameter)
+      throws IOException, InterruptedException {
     String user = Engine.USER + ":" + Engine.SECRET;
-    String query =
-        brokerParameter.isEmpty() ? "" : (path.contains("?") ? "&" : "?") + brokerParameter;
+    String query = parameter.isEmpty() ? "" : (path.contains("?") ? "&" : "?") + parameter;
     HttpResponse<String> answer =
         http.send(
             HttpRequest.newBuilder(URI.create(server.http() + path + query))

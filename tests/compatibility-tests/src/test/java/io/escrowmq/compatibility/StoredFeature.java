@@ -104,6 +104,8 @@ interface StoredFeature {
               new StoredDeviceExchanges(server, clients),
               new StoredStreams(server, clients),
               new StoredJobs(server, clients)));
+    } else {
+      features.add(new StoredMovedTransactions(clients));
     }
     features.addAll(
         List.of(

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.routing.ShardResults;
 import io.escrowmq.protocol.http.relay.RelayClient;
 import io.escrowmq.protocol.http.relay.RelayRandomness;
 import io.escrowmq.protocol.http.relay.RelayServer;
@@ -207,6 +208,10 @@ final class HttpServer implements ProtocolServer {
   public synchronized void close() {
     if (!listener.threads().loops().isShuttingDown()) {
       stopServing();
+      if (endpoint.isEmpty()) {
+        // A cluster's server drains only the listeners of its shards.
+        listener.drain(ShardResults.RETRY_TIMEOUT);
+      }
       listener.close();
       endpoint.ifPresent(ShardEndpoint::close);
     }

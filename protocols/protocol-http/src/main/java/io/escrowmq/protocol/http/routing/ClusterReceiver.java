@@ -141,7 +141,8 @@ final class ClusterReceiver {
         var _ =
             call.thenAccept(late -> {
               late.answer().close();
-              router.release(caller, request, late.broker(), late.deliveries());
+              // Without the attempt id, because the consumer gets a response and repeats nothing.
+              router.release(caller, request.asWatch(0), late.broker(), late.deliveries());
             });
       }
     }
