@@ -8,6 +8,7 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.StoredTopics;
 import io.escrowmq.node.catalog.BrokerLocator;
+import io.escrowmq.node.catalog.CatalogShardDirectory;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -15,6 +16,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;
@@ -76,6 +78,7 @@ final class ClusterRoutes implements Routes {
 
   private final long startedNanos;
   private final BrokerLocator locator;
+  private final ShardDirectory directory;
   private final AtomicBoolean refreshing = new AtomicBoolean();
 
   /** The routes of a topic, with the shard states and the time of the lookup. */
@@ -97,6 +100,9 @@ final class ClusterRoutes implements Routes {
     this.time = time;
     this.startedNanos = time.nanos();
     this.local = local;
+    this.directory =
+        new CatalogShardDirectory(
+            this, catalog, store, shard -> settings.nodes().of(shard, false).broker().name());
     this.locator = new BrokerLocator(store, this::unreachable);
   }
 
@@ -212,6 +218,11 @@ final class ClusterRoutes implements Routes {
   public int shardCount() {
     List<ShardState> known = shards();
     return known.isEmpty() ? settings.shards() : known.size();
+  }
+
+  @Override
+  public Optional<ShardDirectory> shardDirectory() {
+    return Optional.of(directory);
   }
 
   @Override
