@@ -35,6 +35,7 @@ interface LoginMethods {
 }
 
 interface Finding {
+  brokers?: string[];
   code: string;
   severity: 'ACT' | 'LOOK';
   count?: number;
@@ -132,6 +133,7 @@ type TransactionState = 'HELD' | 'PARKED' | 'COMMITTED' | 'ROLLED_BACK';
 type Decision = 'COMMIT' | 'ROLLBACK';
 
 interface Transaction {
+  broker?: string;
   topics?: string[];
   handle: string;
   state: TransactionState;
@@ -193,6 +195,7 @@ interface ManyTransactions {
 }
 
 interface TransactionAnswer {
+  broker?: string;
   transaction: Transaction;
   messages?: HeldMessage[];
   events: TransactionEvent[];
@@ -251,7 +254,7 @@ interface TopicAnswer {
   topic: Topic;
   sizeBytes?: number;
   messages: number;
-  queues: Array<{queue: number; minOffset: number; maxOffset: number; messages: number}>;
+  queues: Array<{broker?: string; queue: number; minOffset: number; maxOffset: number; messages: number}>;
   inPerSecond?: number;
   readers?: TopicReader[];
 }
@@ -277,6 +280,7 @@ interface Group {
 }
 
 interface GroupAnswer extends Group {
+  resizeWaits?: Array<{topic: string; reason: string; shards: number[]; remaining: number}>;
   sharedClientIds?: string[];
   streamApplication?: boolean;
   consumers?: Array<{
@@ -332,6 +336,7 @@ interface Preview {
 }
 
 interface MessagePage {
+  missingBrokers?: string[];
   messages: Message[];
   nextCursor?: string;
   scanned?: number;
@@ -363,6 +368,7 @@ interface Life {
 }
 
 interface DeadLetter {
+  broker?: string;
   queue: number;
   offset: number;
   topic: string;
@@ -381,6 +387,7 @@ interface DeadLetter {
 }
 
 interface DelayedMessage {
+  broker?: string;
   id: string;
   topic: string;
   uniqueId: string;
@@ -409,6 +416,7 @@ interface RightsEntry {
 }
 
 interface AuditEntry {
+  broker?: string;
   at: string;
   user: string;
   from?: string;
@@ -439,7 +447,7 @@ interface Listing<T> {
   error?: import('../main/resources/console/app/api.js').ApiError;
   loading: boolean;
   total?: number;
-  missingBrokers?: string[];
+  isIncomplete?: boolean;
   scanned?: number;
   backTo?: string;
   next?: string;

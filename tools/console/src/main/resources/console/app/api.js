@@ -6,17 +6,18 @@ const BASE = '../api/v1/';
 /** The framework's error code for an unknown path. */
 const NO_ROUTE = 'INVALID_REQUEST';
 
-/** Per-broker resources, when servers share a store. */
-const OF_ONE_BROKER =
-  /^(topics|users|permissions|messages|transactions|sagas|checks|dead-letters|delayed|clients|overview|live|audit)\b/;
+const FILTER_KEY = 'escrowmq.broker';
+
+/** The resources, and the pages of the same names, to which the broker filter applies. */
+export const FILTERED = /^(topics|messages|transactions|sagas|checks|dead-letters|delayed|overview|live|audit)\b/;
 
 /** Lookups by handle, saga id or key need no broker. */
 const OF_ANY_BROKER = /^(transactions|sagas)\/[0-9a-f]{32}\b/;
 
 /** Resources changed on all brokers at once. */
-const OF_ALL = /^(topics|users|permissions)\b/;
+const OF_ALL = /^topics\b/;
 
-/** The value of the query parameter `broker` that overrides the selection and names no broker. */
+/** The value of the query parameter `broker` that overrides the filter and names no broker. */
 export const ALL_BROKERS = '*';
 
 /** The session: `null` if logged out, `undefined` until known. */
@@ -28,8 +29,15 @@ export const loginProblem = store(/** @type {ApiError | undefined} */ (undefined
 /** When the server became unreachable; `null` if reachable. */
 export const lostSince = store(/** @type {string | null} */ (null));
 
-/** The selected broker, if there are several. */
-export const broker = store(/** @type {string | null} */ (null));
+/** The broker filter of this tab; `null` shows the whole cluster. */
+export const broker = store(globalThis.sessionStorage?.getItem(FILTER_KEY) || null);
+broker.listen(() => globalThis.sessionStorage?.setItem(FILTER_KEY, broker.get() ?? ''));
+
+/** The brokers that the latest response of each resource lacks. */
+export const missing = store(/** @type {Record<string, string[]>} */ ({}));
+
+/** The brokers that have yet to apply the latest change. */
+export const pendingBrokers = store('');
 
 /** Whether the user has acted since the last request. Other requests are polls, which do not extend the session. */
 let hasNewInput = true;
@@ -75,7 +83,7 @@ export function address(method, path, query = {}) {
   const toAny = OF_ANY_BROKER.test(path) || (/^(transactions|sagas)/.test(path) && Boolean(query.key));
   if (query.broker === ALL_BROKERS) {
     search.delete('broker');
-  } else if (chosen && !query.broker && OF_ONE_BROKER.test(path) && !toAll && !toAny) {
+  } else if (chosen && !query.broker && FILTERED.test(path) && !toAll && !toAny) {
     search.set('broker', chosen);
   }
   return `${BASE}${path}${search.size > 0 ? `?${search}` : ''}`;
@@ -111,7 +119,10 @@ export async function request(method, path, {query, body, signal, isStream} = {}
   }).catch(lost);
   lostSince.set(null);
   if (answer.ok) {
-    return answer.status === 204 ? null : isStream ? answer.body : answer.json();
+    pendingBrokers.set(answer.headers.get('EscrowMQ-Pending-Brokers') ?? pendingBrokers.get());
+    const data = answer.status === 204 ? null : isStream ? answer.body : await answer.json();
+    noteMissing(path, data?.missingBrokers, Boolean(query?.cursor));
+    return data;
   }
   const error = new ApiError(answer.status, await answer.json().catch(() => ({})));
   if (error.code === 'SESSION_ENDED') {
@@ -121,6 +132,20 @@ export async function request(method, path, {query, body, signal, isStream} = {}
     session.set(null);
   }
   throw error;
+}
+
+/**
+ * Records the brokers that a response lacks.
+ *
+ * @param {string} resource
+ * @param {string[]} [names]
+ * @param {boolean} [continues] whether earlier pages stay on display
+ */
+export function noteMissing(resource, names = [], continues = false) {
+  const before = missing.get()[resource] ?? [];
+  if (names.length + before.length > 0) {
+    missing.set({...missing.get(), [resource]: continues ? [...before, ...names] : names});
+  }
 }
 
 /**

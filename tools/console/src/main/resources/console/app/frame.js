@@ -4,7 +4,7 @@ import {Lasting} from '../parts/time.js';
 import {PAGES} from '../pages/index.js';
 import {Login} from '../pages/login.js';
 import {Verdict} from '../pages/overview.js';
-import {broker, lostSince, session} from './api.js';
+import {FILTERED, broker, lostSince, missing, session} from './api.js';
 import {LANGUAGES, language, number, speak, t} from './i18n.js';
 import {html, useEffect, useRef, useState} from './preact.js';
 import {href, go, route} from './router.js';
@@ -27,9 +27,10 @@ export function Frame() {
 function Inside() {
   const {page} = useStore(route);
   const lost = useStore(lostSince);
-  const cluster = /** @type {Answer<Cluster>} */ (useApi('cluster'));
-  const isReady = useBroker(cluster);
-  const overview = /** @type {Answer<Overview>} */ (useApi(isReady ? 'overview' : null, {every: LOOK_EVERY_MS}));
+  const cluster = /** @type {Answer<Cluster>} */ (useApi('cluster', {every: page === 'cluster' ? LOOK_EVERY_MS : undefined}));
+  const chosen = useBrokerFilter(cluster.data);
+  useEffect(() => missing.set({}), [page, chosen]);
+  const overview = /** @type {Answer<Overview>} */ (useApi('overview', {every: LOOK_EVERY_MS}));
   const {view: Page} = PAGES.find(({name}) => name === page) ?? PAGES[0];
   useEffect(() => {
     document.title = `${t(`page.${page}`)} · ${cluster.data?.cluster ?? 'EscrowMQ'}`;
@@ -40,7 +41,12 @@ function Inside() {
     <${Menu} page=${page} counts=${overview.data?.counts ?? {}} />
     <main id="main" tabindex="-1" class=${lost ? 'lost' : ''}>
       <${Lost} />
-      ${isReady && html`<${Page} key=${page} overview=${overview} cluster=${cluster} />`}
+      ${chosen && html`<p class="callout">
+        ${t(FILTERED.test(page) ? 'brokers.filtered' : 'brokers.unfiltered', {broker: chosen})}${' '}
+        <button type="button" class="link" onClick=${() => broker.set(null)}>${t('brokers.clear')}</button>
+      </p>`}
+      <${MissingBrokers} />
+      <${Page} key=${page} overview=${overview} cluster=${cluster} />
     </main>
     <${Notice} />`;
 }
@@ -52,20 +58,24 @@ function toMain(/** @type {Event} */ event) {
 }
 
 /**
- * Selects a broker if servers share a store, as each broker has its own data. False until that is settled.
+ * Returns the broker filter, and clears one that names no broker of this cluster.
  *
- * @param {Answer<Cluster>} answer
+ * @param {Cluster} [cluster]
  */
-function useBroker({data: cluster, error}) {
-  const chosen = useStore(broker);
-  const brokers = cluster?.brokers ?? [];
+function useBrokerFilter(cluster) {
   useEffect(() => {
-    if (brokers.length > 0 && !chosen) {
-      const here = brokers.find(({name}) => name === cluster?.broker) ?? brokers.find(({served}) => served) ?? brokers[0];
-      broker.set(here.name);
+    if (cluster && !cluster.brokers.some(({name}) => name === broker.get())) {
+      broker.set(null);
     }
   }, [cluster]);
-  return chosen !== null || (brokers.length === 0 && Boolean(cluster ?? error));
+  return useStore(broker);
+}
+
+function MissingBrokers() {
+  const names = [...new Set(Object.values(useStore(missing)).flat())].sort();
+  return names.length > 0 && html`<p class="callout" role="status">
+    <strong>${t('brokers.missing', {brokers: names.join(', ')})}</strong> <a href="#/cluster">${t('page.cluster')}</a>
+  </p>`;
 }
 
 /** @param {{overview?: Overview, cluster?: Cluster}} props */
@@ -86,7 +96,8 @@ function BrokerChoice({brokers}) {
   if (brokers.length < 2) {
     return null;
   }
-  return html`<select aria-label=${t('broker')} onChange=${(/** @type {any} */ event) => broker.set(event.target.value)}>
+  return html`<select aria-label=${t('broker')} onChange=${(/** @type {any} */ event) => broker.set(event.target.value || null)}>
+    <option value="" selected=${!chosen}>${t('brokers.all')}</option>
     ${brokers.map(({name}) => html`<option value=${name} selected=${name === chosen}>${name}</option>`)}
   </select>`;
 }

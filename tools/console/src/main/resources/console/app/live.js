@@ -1,5 +1,5 @@
 // @ts-check
-import {address, session} from './api.js';
+import {address, broker, noteMissing, session} from './api.js';
 import {attention} from './attention.js';
 import {store} from './store.js';
 
@@ -32,6 +32,11 @@ export function watchLive() {
 
 attention.listen(tune);
 session.listen(tune);
+broker.listen(() => {
+  close();
+  points.set(null);
+  tune();
+});
 
 function tune() {
   clearTimeout(retry);
@@ -67,7 +72,9 @@ function open() {
   });
   stream.addEventListener('point', (event) => {
     heard();
-    points.set([...(points.get() ?? []), JSON.parse(event.data)].slice(-KEPT));
+    const point = JSON.parse(event.data);
+    noteMissing('live', point.missingBrokers);
+    points.set([...(points.get() ?? []), point].slice(-KEPT));
   });
   stream.addEventListener('error', () => {
     // The browser reconnects after a broken connection, but not after an error response.

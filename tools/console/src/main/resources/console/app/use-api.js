@@ -66,8 +66,7 @@ const FEWEST_ROWS = 20;
 const MAX_PAGES_AT_ONCE = 30;
 
 /**
- * Loads a paginated list. The list refreshes every `every` milliseconds while it has one page, or is complete and short:
- * each broker answers with its own page.
+ * Loads a paginated list. The list refreshes every `every` milliseconds while it has one page, or is complete and short.
  *
  * @template T
  * @param {string} path
@@ -125,7 +124,7 @@ export function useList(path, member, {query = {}, every} = {}) {
     error: error ?? first.error,
     loading: first.loading,
     total: all[0]?.total,
-    missingBrokers: last?.missingBrokers,
+    isIncomplete: all.some((page) => page.missingBrokers?.length > 0),
     scanned: last?.complete === false && last.scanned !== undefined
       ? all.reduce((sum, page) => sum + page.scanned, 0)
       : undefined,

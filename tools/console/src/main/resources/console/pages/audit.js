@@ -7,7 +7,7 @@ import {useStore} from '../app/store.js';
 import {useList} from '../app/use-api.js';
 import {Filters, Nothing} from '../parts/filters.js';
 import {RangePicker, useRange} from '../parts/range.js';
-import {Listed, table} from '../parts/table.js';
+import {Listed, brokerColumn, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
 
 const LOOK_EVERY_MS = 10_000;
@@ -28,12 +28,13 @@ export function Audit() {
       <div class="stacked">${table({
         label: t('page.audit'),
         rows: list.rows,
-        keyOf: (it) => `${it.at} ${it.action} ${it.subject}`,
+        keyOf: (it) => `${it.broker} ${it.at} ${it.action} ${it.subject}`,
         columns: [
           {title: t('audit.at'), cell: (it) => html`<${Timestamp} at=${it.at} />`},
           {title: t('audit.user'), cell: (it) => it.user},
           {title: t('audit.action'), cell: (it) => html`<code>${it.action}</code>`},
           {title: t('audit.subject'), wrap: true, cell: (it) => it.subject},
+          ...brokerColumn(list.rows),
           {title: t('audit.change'), wrap: true, cell: changeOf},
           {title: t('reason'), wrap: true, cell: (it) => it.reason},
         ],

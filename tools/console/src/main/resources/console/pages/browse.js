@@ -1,5 +1,4 @@
 // @ts-check
-import {ALL_BROKERS} from '../app/api.js';
 import {absolute} from '../app/format.js';
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
@@ -7,14 +6,14 @@ import {filter, href} from '../app/router.js';
 import {BodyLine} from '../parts/body.js';
 import {Filter, Filters, Nothing} from '../parts/filters.js';
 import {Moment} from '../parts/moment.js';
-import {Listed, table} from '../parts/table.js';
+import {Listed, brokerColumn, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
 import {ScanStatus, identityOf, useScan} from './message-scan.js';
 
 const DEFAULT_LIMIT = 50;
 
 /** Query parameters that select messages: a key is looked up, the others scan the topic. */
-const WANTED = ['key', 'text', 'where', 'queue', 'offset', 'from', 'to'];
+const WANTED = ['key', 'text', 'where', 'queue', 'queueOf', 'offset', 'from', 'to'];
 
 /**
  * Returns the query parameters that select messages, for links.
@@ -42,17 +41,17 @@ export function isTailing({live, offset, from, to}) {
 export function MessageFilters({children}) {
   return html`<${Filters} names=${[]}>
     ${children}
-    <${Filter} name="key" label=${t('filter.key')} also=${{text: '', where: '', queue: '', offset: ''}} />
+    <${Filter} name="key" label=${t('filter.key')} also=${{text: '', where: '', queue: '', queueOf: '', offset: ''}} />
     <${Filter} name="text" label=${t('filter.content')} also=${{key: '', offset: ''}} />
     <${Filter} name="where" label=${t('filter.where')} also=${{key: '', offset: ''}} />
-    <${Filter} name="queue" type="number" label=${t('topic.queue')} also=${{key: '', offset: ''}} />
+    <${Filter} name="queue" type="number" label=${t('topic.queue')} also=${{key: '', queueOf: '', offset: ''}} />
     <span class="moments"><${Moment} name="from" /><${Moment} name="to" /></span>
   <//>`;
 }
 
 /**
- * Lists a topic's matching messages: newest first, or in queue order from an offset. A search and the live tail
- * cover all brokers, unless a queue is given.
+ * Lists a topic's matching messages: newest first, or in queue order from an offset. The parameter
+ * `queueOf` names the broker of the queue.
  *
  * @param {{topic: string, query: Record<string, string>, open?: string, limit?: number}} props
  *   `open` is the position of the selected message
@@ -60,12 +59,12 @@ export function MessageFilters({children}) {
 export function FoundMessages({topic, query, open, limit = DEFAULT_LIMIT}) {
   const {key, text, where, queue, offset, from, to} = query;
   const isLive = isTailing(query);
-  const broker = (key || text || where || isLive) && !queue ? ALL_BROKERS : undefined;
+  const broker = queue && !key ? query.queueOf : undefined;
   const wanted = key ? {key, from, to} : {queue, offset, from, to, where, search: text};
   const scan = useScan({topic, limit, broker, ...wanted}, isLive);
   const next = scan.isRunning ? undefined : scan.page?.nextCursor;
-  const list = {rows: scan.rows, error: scan.error, loading: false, next, more: scan.more, reload: scan.reload};
-  const hasBrokers = scan.rows?.some((it) => it.broker);
+  const isIncomplete = Boolean(scan.page?.missingBrokers?.length);
+  const list = {isIncomplete, rows: scan.rows, error: scan.error, loading: false, next, more: scan.more, reload: scan.reload};
   return html`
     <${ScanStatus} scan=${scan} isLive=${isLive} />
     ${offset && html`<p class="muted">${t('message.since', {queue, offset})}${' '}
@@ -81,7 +80,7 @@ export function FoundMessages({topic, query, open, limit = DEFAULT_LIMIT}) {
         columns: [
           {title: t('message.keys'), wrap: true, sort: (it) => it.keys[0], cell: (it) => it.keys.join(' ') || it.uniqueId || placeOf(it)},
           {title: t('message.stored'), sort: (it) => it.storedAt, cell: (it) => html`<${Timestamp} at=${it.storedAt} />`},
-          ...(hasBrokers ? [{title: t('broker'), spare: true, numeric: true, cell: (/** @type {Message} */ it) => it.broker}] : []),
+          ...brokerColumn(list.rows),
           {title: t('message.place'), spare: true, numeric: true, cell: (it) => `${it.queue} · ${it.offset}`},
           {title: t('message.tag'), spare: true, wrap: true, sort: (it) => it.tags, cell: (it) => it.tags},
           {title: t('message.body'), spare: true, clip: true, cell: (it) => html`<${BodyLine} preview=${it.preview} />`},

@@ -10,6 +10,7 @@ import {Filters, Nothing} from '../parts/filters.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {Listed, table} from '../parts/table.js';
+import {BrokerDifferences} from './broker-differences.js';
 
 const LOOK_EVERY_MS = 10_000;
 
@@ -38,6 +39,7 @@ export function ClusterPage({cluster}) {
       ${Object.entries(data.endpoints).map(([name, address]) => html`<dt>${endpoint(name)}</dt><dd><${Id} value=${address} /></dd>`)}
     </dl>
     ${data.brokers.length > 0 && html`<${Members} cluster=${data} />`}
+    ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}
     ${data.storage === 'raft' && html`<${Replicas} />`}
     <${Clients} />
     <${Statistics} statistics=${data.statistics} />`;

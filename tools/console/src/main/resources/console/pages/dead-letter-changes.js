@@ -1,5 +1,5 @@
 // @ts-check
-import {broker, path, request} from '../app/api.js';
+import {ALL_BROKERS, broker, path, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
@@ -11,7 +11,7 @@ import {Problem} from '../parts/problem.js';
 
 /**
  * @typedef {{count: number, groups?: string[], resentBefore?: number, superseded?: number, nextCursor?: string, previewCursor?: string}} Result
- * @typedef {{messages?: Array<{queue: number, offset: number}>, all?: Record<string, string | undefined>}} Selection
+ * @typedef {{messages?: Array<{broker?: string, queue: number, offset: number}>, all?: Record<string, string | undefined>}} Selection
  * @typedef {'resend' | 'move' | 'export' | 'purge'} Action
  */
 
@@ -41,11 +41,17 @@ export function DeadLetterActions({group, selection, done}) {
  * @param {Record<string, string | undefined>} options
  */
 function commandOf(action, group, {messages = [], all}, options) {
-  return command(['dead-letter', action], [group, ...messages.map(({queue, offset}) => `${queue}-${offset}`)], {
-    ...(all && {all: '', ...all}),
-    ...options,
-    broker: broker.get() ?? undefined,
-  });
+  // Positions belong to one broker, so each broker of a selection needs its own command.
+  const brokers = all ? [undefined] : [...new Set(messages.map((it) => it.broker))];
+  return brokers.map((name) => {
+    const positions = messages.filter((it) => it.broker === name).map(({queue, offset}) => `${queue}-${offset}`);
+    return command(['dead-letter', action], [group, ...positions], {
+      ...(all && {all: '', ...all}),
+      ...options,
+      ...(options.output && brokers.length > 1 && {output: `${name}-${options.output}`}),
+      broker: name ?? broker.get() ?? undefined,
+    });
+  }).join(' && ');
 }
 
 /**
@@ -60,8 +66,10 @@ function ChangeDialog({group, action, selection, done, close}) {
   const [reason, setReason] = useState('');
   const route = path('dead-letters', group, `${action}s`);
   const body = {...selection, again: again || undefined, superseded: superseded || undefined, targetTopic: topic.trim() || undefined};
+  // A position that names its broker must not be applied to the broker of the filter.
+  const query = {broker: selection.messages?.[0]?.broker && ALL_BROKERS};
   const preview = /** @type {Foreseen<Result>} */ (
-    usePreview('POST', action === 'move' && !body.targetTopic ? null : route, {body}));
+    usePreview('POST', action === 'move' && !body.targetTopic ? null : route, {query, body}));
   const {data} = preview;
 
   const run = async () => {
@@ -70,6 +78,7 @@ function ChangeDialog({group, action, selection, done, close}) {
     let last = {count: 0, nextCursor: data?.previewCursor};
     do {
       last = await request('POST', route, {
+        query,
         body: {...body, reason: reason || undefined, cursor: last.nextCursor, expected: data?.count},
       });
       count += last.count;
@@ -112,7 +121,7 @@ function ExportDialog({group, selection, close}) {
   const run = async () => {
     const lines = [];
     let characters = 0;
-    for (const query of selection.messages?.map(({queue, offset}) => ({letter: `${queue}-${offset}`})) ?? [selection.all]) {
+    for (const query of selection.messages?.map((it) => ({letter: `${it.queue}-${it.offset}`, broker: it.broker})) ?? [selection.all]) {
       /** @type {{messages: Message[], nextCursor?: string}} */
       let page = {messages: []};
       do {

@@ -14,16 +14,16 @@ const LETTERS_OF = '%DLQ%';
 /** The property with the dead-letter reason. */
 const REASON = 'EMQ_DEATH_REASON';
 
-/** @param {{group: string, queue: string, offset: string, done: () => void}} props */
-export function DeadLetterDetails({group, queue, offset, done}) {
+/** @param {{group: string, broker?: string, queue: string, offset: string, done: () => void}} props */
+export function DeadLetterDetails({group, broker, queue, offset, done}) {
   const {data, error, reload} = /** @type {Answer<Message>} */ (
-    useApi(path('messages', LETTERS_OF + group, queue, offset)));
+    useApi(path('messages', LETTERS_OF + group, queue, offset), {query: {broker}}));
   if (!data) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
   const reason = data.properties?.[REASON];
   const exception = [data.properties?.EMQ_EXCEPTION_CLASS, data.properties?.EMQ_EXCEPTION_MESSAGE ?? data.properties?.EMQ_STREAM_CAUSE].filter(Boolean).join(': ');
-  const messages = [{queue: Number(queue), offset: Number(offset)}];
+  const messages = [{broker: broker ?? data.broker, queue: Number(queue), offset: Number(offset)}];
   return html`
     <h2>${data.keys.join(' ') || data.uniqueId}</h2>
     ${data.uniqueId && html`<dl class="ids"><dt>${t('message.id')}</dt><dd><${Id} value=${data.uniqueId} /></dd></dl>`}

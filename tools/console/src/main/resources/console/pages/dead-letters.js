@@ -9,7 +9,7 @@ import {BodyLine} from '../parts/body.js';
 import {Filters, Nothing} from '../parts/filters.js';
 import {Moment} from '../parts/moment.js';
 import {Split} from '../parts/split.js';
-import {Listed, figure, table} from '../parts/table.js';
+import {Listed, brokerColumn, figure, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
 import {DeadLetterDetails} from './dead-letter.js';
 import {DeadLetterActions} from './dead-letter-changes.js';
@@ -22,19 +22,21 @@ const FILTERS = ['search', 'error', 'topic', 'from', 'to'];
 export function DeadLetters() {
   const {path: [group, queue, offset], query} = useStore(route);
   const [changes, setChanges] = useState(0);
-  // Offsets belong to one broker, so a selection must not survive a change of broker.
+  // A selection must not keep rows that the broker filter hides.
   const listKey = [useStore(broker), group, changes].join();
+  const open = offset && placeOf({broker: query.broker, queue, offset});
+  const back = href(['dead-letters', group], {...query, broker: undefined});
   const done = () => {
     setChanges(changes + 1);
-    location.hash = href(['dead-letters', group], query);
+    location.hash = back;
   };
   if (!group) {
     return html`<${GroupsWithLetters} query=${query} />`;
   }
   return html`<${Split}
-    list=${html`<${Letters} key=${listKey} group=${group} query=${query} open=${offset && `${queue}/${offset}`} done=${done} />`}
-    back=${href(['dead-letters', group], query)}
-    details=${offset && html`<${DeadLetterDetails} key=${`${queue}/${offset}`} group=${group} queue=${queue} offset=${offset} done=${done} />`} />`;
+    list=${html`<${Letters} key=${listKey} group=${group} query=${query} open=${open} done=${done} />`}
+    back=${back}
+    details=${offset && html`<${DeadLetterDetails} key=${open} group=${group} broker=${query.broker} queue=${queue} offset=${offset} done=${done} />`} />`;
 }
 
 /** @param {{query: Record<string, string>}} props */
@@ -73,7 +75,7 @@ function Letters({group, query, open, done}) {
     setChosen(next.delete(placeOf(it)) ? next : next.set(placeOf(it), it));
   };
   // A row stays selected when newer ones push it off the page, because an empty selection means all dead letters.
-  const messages = [...chosen.values()].map(({queue, offset}) => ({queue, offset}));
+  const messages = [...chosen.values()].map((it) => ({broker: it.broker, queue: it.queue, offset: it.offset}));
   return html`
     <p class="crumbs"><a href="#/dead-letters">${t('page.dead-letters')}</a></p>
     <div class="heading">
@@ -94,7 +96,7 @@ function Letters({group, query, open, done}) {
         label: group,
         rows,
         keyOf: placeOf,
-        link: (it) => href(['dead-letters', group, it.queue, it.offset], query),
+        link: (it) => href(['dead-letters', group, it.queue, it.offset], {...query, broker: it.broker}),
         isOpen: (it) => placeOf(it) === open,
         columns: [
           {
@@ -107,6 +109,7 @@ function Letters({group, query, open, done}) {
           {title: t('letter.died'), sort: (it) => it.diedAt, cell: (it) => html`<${Timestamp} at=${it.diedAt} />`},
           {title: t('letter.resent'), spare: true, sort: (it) => it.resentAt, cell: (it) => it.resentAt && html`<${Timestamp} at=${it.resentAt} />`},
           {title: t('tx.topic'), spare: true, wrap: true, sort: (it) => it.topic, cell: (it) => it.topic},
+          ...brokerColumn(rows),
           {title: t('letter.attempts'), spare: true, numeric: true, sort: (it) => it.attempts, cell: (it) => figure(it.attempts)},
           {title: t('message.body'), spare: true, clip: true, cell: (it) => html`<${BodyLine} preview=${it.preview} />`},
           {title: t('letter.exception'), clip: true, sort: errorOf, cell: (it) => html`<span title=${errorOf(it)}>${errorOf(it)}</span>`},
@@ -124,9 +127,9 @@ function errorOf({exceptionClass, exceptionMessage}) {
   return [exceptionClass?.split('.').at(-1), exceptionMessage].filter(Boolean).join(': ');
 }
 
-/** @param {{queue: number, offset: number}} it */
-function placeOf({queue, offset}) {
-  return `${queue}/${offset}`;
+/** @param {{broker?: string, queue: number | string, offset: number | string}} it */
+function placeOf(it) {
+  return `${it.broker ? `${it.broker}/` : ''}${it.queue}/${it.offset}`;
 }
 
 /**

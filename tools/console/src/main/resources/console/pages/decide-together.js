@@ -1,5 +1,5 @@
 // @ts-check
-import {request} from '../app/api.js';
+import {broker, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
@@ -29,6 +29,7 @@ export function DecideTogether({which, close}) {
   const {data} = preview;
   const why = useReason(({reason, operator}) => command(['tx', decision], [], {
     all: '', state, group, topic, key, proposed: proposed ? '' : undefined, reason, as: operator,
+    broker: key ? undefined : broker.get() ?? undefined,
   }));
 
   const run = async () => {

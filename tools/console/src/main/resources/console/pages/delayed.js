@@ -7,7 +7,7 @@ import {useList} from '../app/use-api.js';
 import {Filters, Nothing} from '../parts/filters.js';
 import {Short} from '../parts/short.js';
 import {Split} from '../parts/split.js';
-import {Listed, table} from '../parts/table.js';
+import {Listed, brokerColumn, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
 import {DelayedDetails} from './delayed-message.js';
 
@@ -38,6 +38,7 @@ export function Delayed() {
           {title: t('message.keys'), sort: (it) => it.keys[0], cell: (it) => html`<${Short} value=${it.keys.join(' ') || it.uniqueId} />`},
           {title: t('delayed.due'), sort: (it) => it.dueAt, cell: (it) => html`<${Timestamp} at=${it.dueAt} />`},
           {title: t('tx.topic'), wrap: true, sort: (it) => it.topic, cell: (it) => html`<a href=${href(['topics', it.topic])}>${it.topic}</a>`},
+          ...brokerColumn(list.rows),
           {title: t('delayed.held'), spare: true, sort: (it) => it.heldAt, cell: (it) => html`<${Timestamp} at=${it.heldAt} />`},
         ],
       })}

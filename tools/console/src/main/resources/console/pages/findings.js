@@ -1,14 +1,12 @@
 // @ts-check
-import {broker} from '../app/api.js';
 import {absolute, duration} from '../app/format.js';
 import {hasText, t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
 import {useApi} from '../app/use-api.js';
 import {Command} from '../parts/copy.js';
-import {MissingBrokers} from '../parts/history.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
-import {table} from '../parts/table.js';
+import {brokerColumn, table} from '../parts/table.js';
 
 const REFRESH_MS = 30_000;
 const PAGE_ROWS = 50;
@@ -32,6 +30,7 @@ function FindingGroup({findings}) {
     <${Mark} state=${finding.severity} />
     <div>
       <strong title=${finding.text}>${describe(finding)}</strong>
+      ${finding.brokers && html`<span class="muted">${finding.brokers.join(', ')}</span>`}
       ${finding.command && html`<${Command} text=${finding.command} />`}
     </div>
     ${index === 0 && findings.length > 1 && html`<button type="button" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>
@@ -57,7 +56,6 @@ export function PastFindings({range}) {
     return error?.code !== 'HISTORY_DISABLED' && html`<${Problem} error=${error} retry=${reload} />`;
   }
   return html`<h3>${t('findings.past')}</h3>
-    <${MissingBrokers} names=${data.missingBrokers} />
     ${data.findings.length === 0 ? html`<p class="muted">${t('findings.none')}</p>` : html`<div class="stacked">${table({
       label: t('findings.past'),
       rows: data.findings.slice(0, shown),
@@ -65,7 +63,7 @@ export function PastFindings({range}) {
       link: (it) => `#/${it.page}`,
       columns: [
         {title: t('findings.finding'), wrap: true, cell: (it) => html`<${Mark} state=${it.severity} /><span title=${it.text}>${describe(it)}</span>`},
-        ...(broker.get() ? [{title: t('broker'), cell: (/** @type {PastFinding} */ it) => it.broker}] : []),
+        ...brokerColumn(data.findings),
         {title: t('findings.first'), cell: (it) => absolute(it.firstSeen)},
         {title: t('findings.last'), cell: (it) => it.active ? t('findings.active') : absolute(it.lastSeen)},
       ],

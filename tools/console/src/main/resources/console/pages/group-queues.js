@@ -1,5 +1,4 @@
 // @ts-check
-import {broker} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 import {href} from '../app/router.js';
@@ -57,13 +56,10 @@ export function GroupQueues({group, onSkip}) {
 }
 
 /**
- * The link also selects the queue's broker, because messages are browsed on one broker.
- *
  * @param {GroupQueue} it
  * @param {number} offset
  * @param {string} text
  */
 function messageLink(it, offset, text) {
-  return html`<a href=${href(['messages'], {topic: it.topic, queue: it.queue, offset})}
-    onClick=${() => it.broker && broker.set(it.broker)}>${text}</a>`;
+  return html`<a href=${href(['messages'], {topic: it.topic, queue: it.queue, queueOf: it.broker, offset})}>${text}</a>`;
 }

@@ -6,7 +6,7 @@ import {html, useEffect, useRef, useState} from '../app/preact.js';
 import {href} from '../app/router.js';
 import {may} from '../app/session.js';
 import {useApi} from '../app/use-api.js';
-import {HistoryCharts, MissingBrokers} from '../parts/history.js';
+import {HistoryCharts} from '../parts/history.js';
 import {Why} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
@@ -36,7 +36,6 @@ export function GroupDetails({name, changed}) {
   };
   return html`
     <h2>${name}</h2>
-    <${MissingBrokers} names=${data.missingBrokers ?? []} />
     <p class="lag">
       <b>${t('group.lag', {count: data.lag})}</b>
       <${Why} cause=${data.cause} />
@@ -47,6 +46,10 @@ export function GroupDetails({name, changed}) {
       <span>${t('group.delays')}: ${data.settings.retryDelaysMs.map((ms) => duration(ms)).join(', ') || t('group.delays.default')}</span>
     </p>`}
     ${data.pausedAt && html`<p class="callout">${t('group.paused.since', {time: absolute(data.pausedAt)})}</p>`}
+    ${data.resizeWaits?.map((it) => html`<p class="callout">
+      <strong>${t('resize.wait', {topic: it.topic})}</strong>${' '}
+      ${t(`resize.${it.reason}`, {count: it.remaining, shards: it.shards.join(', ')})}
+    </p>`)}
     ${retrying > 0 && html`<p>
       ${t('group.retry', {count: retrying})} <a href=${href(['dead-letters', name])}>${t('page.dead-letters')}</a>
     </p>`}

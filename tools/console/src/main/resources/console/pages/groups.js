@@ -5,7 +5,6 @@ import {filter, href, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
 import {useList} from '../app/use-api.js';
 import {Filters, Nothing} from '../parts/filters.js';
-import {MissingBrokers} from '../parts/history.js';
 import {Why, behindFor} from '../parts/lag.js';
 import {Split} from '../parts/split.js';
 import {Listed, figure, table} from '../parts/table.js';
@@ -22,7 +21,6 @@ export function Groups() {
   const content = html`
     <h1>${t('page.groups')}</h1>
     <${Filters} names=${['search']} />
-    <${MissingBrokers} names=${list.missingBrokers ?? []} />
     <${Listed} list=${list} empty=${html`
         <${Nothing} names=${['search']} title=${t('group.none')}><p>${t('group.none.more')}</p><//>`}>
       ${table({

@@ -49,6 +49,6 @@ function TopicChoice() {
   const [text, setText] = useState('');
   const {data} = /** @type {Answer<{topics: Topic[]}>} */ (useApi('topics', {query: {limit: MAX_TOPICS, search: text.trim()}}));
   return html`
-    <${Filter} name="topic" label=${t('filter.topic')} also=${{queue: '', offset: ''}} list="topics" onInput=${setText} />
+    <${Filter} name="topic" label=${t('filter.topic')} also=${{queue: '', queueOf: '', offset: ''}} list="topics" onInput=${setText} />
     <datalist id="topics">${(data?.topics ?? []).map(({name}) => html`<option value=${name} />`)}</datalist>`;
 }

@@ -1,5 +1,5 @@
 // @ts-check
-import {ApiError, path, request} from '../app/api.js';
+import {ALL_BROKERS, ApiError, path, request} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
 import {href, route} from '../app/router.js';
@@ -56,7 +56,7 @@ export function Search() {
  * @param {AbortSignal} signal
  */
 async function lookFor(text, found, signal) {
-  const ask = (/** @type {string} */ where, /** @type {object} */ query) => optional(request('GET', where, {query, signal}));
+  const ask = (/** @type {string} */ where, /** @type {object} */ query) => optional(request('GET', where, {query: {...query, broker: ALL_BROKERS}, signal}));
   const named = {search: text, limit: MAX_HITS_PER_KIND};
   const [transaction, keyed, topics, groups, byPlace] = await Promise.all([
     ask(path('transactions', text), {}),
@@ -117,11 +117,11 @@ function transactionHit({handle, key, heldAt}) {
 }
 
 /** @param {Message} it */
-function messageHit({topic, queue, offset, keys, uniqueId, storedAt}) {
+function messageHit({broker, topic, queue, offset, keys, uniqueId, storedAt}) {
   return {
     kind: 'message',
     name: `${topic} · ${keys.join(' ') || uniqueId}`,
-    link: href(['messages', topic, queue, offset], {topic}),
+    link: href(['messages', topic, queue, offset], {topic, broker}),
     at: storedAt,
   };
 }

@@ -4,7 +4,7 @@ import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
 import {go} from '../app/router.js';
-import {usePreview} from '../app/use-api.js';
+import {useApi, usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 import {Problem} from '../parts/problem.js';
 
@@ -41,15 +41,32 @@ export function ChangeTopic({topic, close}) {
   const [queues, setQueues] = useState(String(topic.writeQueues));
   const [writable, setWritable] = useState(topic.writable);
   const [type, setType] = useState(/** @type {string | undefined} */ (undefined));
+  const [spreads, setSpreads] = useState(false);
+  const isCluster = (/** @type {Answer<Cluster>} */ (useApi('cluster')).data?.brokers.length ?? 0) > 1;
+  // Brokers can differ, so only the edited fields are sent. An unchanged count still removes the queues that have been read.
+  const resizes = Number(queues) !== topic.writeQueues || topic.readQueues !== topic.writeQueues;
+  const body = {
+    queues: resizes ? Number(queues) : undefined,
+    writable: writable === topic.writable ? undefined : writable,
+    type,
+    brokers: spreads ? ['all'] : undefined,
+  };
+  const isChanged = queues !== '' && Object.values(body).some((it) => it !== undefined);
+  const preview = /** @type {Foreseen<{note?: string}>} */ (
+    usePreview('PUT', isChanged ? path('topics', topic.name) : null, {query: {preview: true}, body}));
   const run = async () => {
-    const changed = await request('PUT', path('topics', topic.name), {body: {queues: Number(queues), writable, type}});
+    const changed = await request('PUT', path('topics', topic.name), {body});
     return changed.note ?? t('topic.changed', {name: topic.name});
   };
-  return html`<${Change} title=${t('topic.change.title', {name: topic.name})} action=${t('topic.change')} run=${run} close=${close}>
-    <${Field} label=${t('topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
+  return html`<${Change} title=${t('topic.change.title', {name: topic.name})} action=${t('topic.change')}
+      ready=${Boolean(preview.data ?? preview.error)} run=${run} close=${close}>
+    <${Field} label=${t(isCluster ? 'topic.queues.each' : 'topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
       hint=${Number(queues) < topic.readQueues ? t('topic.queues.fewer') : t('topic.queues.hint')} required focus />
     <${TypeField} value=${type ?? topic.attributes['message.type'] ?? 'MIXED'} onChange=${setType} />
     <${Check} label=${t('topic.writable')} name="writable" checked=${writable} onChange=${setWritable} />
+    ${isCluster && html`<${Check} label=${t('topic.spread')} name="spread" checked=${spreads} onChange=${setSpreads} />`}
+    <${Problem} error=${preview.error} />
+    ${preview.data?.note && html`<p class="effect" role="note">${preview.data.note}</p>`}
   <//>`;
 }
 

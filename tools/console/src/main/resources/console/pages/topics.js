@@ -14,6 +14,7 @@ import {Empty, Problem} from '../parts/problem.js';
 import {Split} from '../parts/split.js';
 import {Listed, figure, table} from '../parts/table.js';
 import {FoundMessages, MessageFilters} from './browse.js';
+import {queueName} from './group-queues.js';
 import {SendMessage} from './send-message.js';
 import {ChangeTopic, CreateTopic, DeleteTopic} from './topic-changes.js';
 import {ChangeRetention, retentionText} from './topic-retention.js';
@@ -123,10 +124,10 @@ function TopicDetails({name, query, changed}) {
     ${table({
       label: t('topic.queues'),
       rows: queues,
-      keyOf: (it) => it.queue,
-      link: (it) => href(['messages'], {topic: name, queue: it.queue}),
+      keyOf: queueName,
+      link: (it) => href(['messages'], {topic: name, queue: it.queue, queueOf: it.broker}),
       columns: [
-        {title: t('topic.queue'), sort: (it) => it.queue, cell: (it) => String(it.queue)},
+        {title: t('topic.queue'), sort: (it) => it.queue, cell: queueName},
         {title: t('topic.first'), numeric: true, sort: (it) => it.minOffset, cell: (it) => figure(it.minOffset)},
         {title: t('topic.next'), numeric: true, sort: (it) => it.maxOffset, cell: (it) => figure(it.maxOffset)},
         {title: t('topic.messages'), numeric: true, sort: (it) => it.messages, cell: (it) => figure(it.messages)},

@@ -30,6 +30,7 @@ export function TransactionDetails({handle}) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
   const {transaction: it, messages, proposal, blockedBy, blocking} = data;
+  const broker = data.broker ?? it.broker;
   const close = () => {
     setWish(null);
     reload();
@@ -38,8 +39,9 @@ export function TransactionDetails({handle}) {
     <h2><${Short} value=${keysOf(messages) || it.key || it.handle} /></h2>
     <p class="facts">
       <span><${State} state=${it.state} />${' '}${it.state === 'PARKED' && html`<${Lasting} since=${parkedAt(data)} />`}</span>
+      ${broker && html`<span>${broker}</span>`}
       <span>${t('tx.of')} <a href=${href(['transactions'], {group: it.producerGroup})}>${it.producerGroup}</a></span>
-      <span>${t('tx.to')} ${messages && isJoint(it.topic) ? topicsOf(messages) : html`<${Target} transaction=${it} />`}</span>
+      <span>${t('tx.to')} ${messages && isJoint(it.topic) ? topicsOf(messages) : html`<${Target} transaction=${it} broker=${broker} />`}</span>
     </p>
     <dl class="ids">
       <dt>${t('tx.handle')}</dt><dd><${Id} value=${it.handle} /></dd>
@@ -90,14 +92,14 @@ function topicsOf(messages) {
 /**
  * Links to a single message's topic, and to the message once it is visible.
  *
- * @param {{transaction: Transaction}} props
+ * @param {{transaction: Transaction, broker?: string}} props
  */
-function Target({transaction: {topic, queue, offset}}) {
+function Target({transaction: {topic, queue, offset}, broker}) {
   if (isJoint(topic)) {
     return t('tx.several');
   }
   return html`<a href=${href(['topics', topic])}>${topic}</a>
-    ${offset !== undefined && html` (<a href=${href(['messages', topic, queue ?? 0, offset], {topic})}>${t('tx.message')}</a>)`}`;
+    ${offset !== undefined && html` (<a href=${href(['messages', topic, queue ?? 0, offset], {topic, broker})}>${t('tx.message')}</a>)`}`;
 }
 
 /** @param {TransactionAnswer} answer */

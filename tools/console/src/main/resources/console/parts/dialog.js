@@ -1,5 +1,5 @@
 // @ts-check
-import {ApiError} from '../app/api.js';
+import {ApiError, pendingBrokers} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useRef, useState} from '../app/preact.js';
 import {store, useStore} from '../app/store.js';
@@ -41,7 +41,9 @@ export function Change({title, action, danger, ready = true, command, run, close
     setBusy(true);
     setError(undefined);
     try {
-      tell(await run());
+      pendingBrokers.set('');
+      const result = await run();
+      tell(pendingBrokers.get() ? `${result} ${t('brokers.pending', {brokers: pendingBrokers.get()})}` : result);
       dialog.current?.close();
     } catch (problem) {
       if (!(problem instanceof ApiError)) {

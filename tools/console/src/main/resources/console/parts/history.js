@@ -38,7 +38,7 @@ export function SeriesCharts({source, range}) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
   if (data.points.length === 0) {
-    return html`<p class="muted">${t('history.none')}</p><${MissingBrokers} names=${data.missingBrokers} />`;
+    return html`<p class="muted">${t('history.none')}</p>`;
   }
   const steps = withGaps(data);
   const times = steps.map(({seconds}) => seconds);
@@ -65,15 +65,9 @@ export function SeriesCharts({source, range}) {
     </div>
     <p class="facts">
       <span>${t('history.step', {step: duration(data.stepMinutes * 60_000)})}</span>
-      ${broker.get() && html`<span>${t('history.all')}</span>`}
+      ${broker.get() && html`<span>${t('brokers.all')}</span>`}
       ${partial > 0 && html`<span>${t('history.partial', {count: partial})}</span>`}
-    </p>
-    <${MissingBrokers} names=${data.missingBrokers} />`;
-}
-
-/** @param {{names: string[]}} props */
-export function MissingBrokers({names}) {
-  return names.length > 0 && html`<p role="status"><strong>${t('history.missing', {brokers: names.join(', ')})}</strong></p>`;
+    </p>`;
 }
 
 /** @param {number[]} span the start and the end, in seconds since the epoch */

@@ -110,7 +110,7 @@ export function Listed({list, empty, children}) {
     return html`<div class="waiting" role="status" aria-label=${t('loading')}></div>`;
   }
   return html`<div class=${list.loading ? 'listed stale' : 'listed'}>
-    ${list.rows.length > 0 ? children : !list.next && empty}
+    ${list.rows.length > 0 ? children : !list.next && (list.isIncomplete ? html`<p class="muted">${t('brokers.empty')}</p>` : empty)}
     ${list.next && html`<p class="more">
       <button type="button" onClick=${list.more}>${t('list.more')}</button>
       <span class="muted if-sorted">${t('list.sorted')}</span>
@@ -121,6 +121,18 @@ export function Listed({list, empty, children}) {
     </p>`}
     ${list.error?.status !== 0 && html`<${Problem} error=${list.error} retry=${list.reload} />`}
   </div>`;
+}
+
+/**
+ * Returns the column with each row's broker, or no column on a single server.
+ *
+ * @param {Array<{broker?: string}>} [rows]
+ * @returns {Column<any>[]}
+ */
+export function brokerColumn(rows) {
+  return rows?.some((it) => it.broker)
+    ? [{title: t('broker'), spare: true, sort: (it) => it.broker, cell: (it) => html`<span class="state">${it.broker}</span>`}]
+    : [];
 }
 
 /**

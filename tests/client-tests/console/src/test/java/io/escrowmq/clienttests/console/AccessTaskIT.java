@@ -111,7 +111,7 @@ final class AccessTaskIT {
     }
 
     Browser browser = fixture.browser();
-    fixture.selectBroker(fixture.brokers().getFirst());
+
     browser.open("messages?topic=cards");
     browser.sees("***", "withheld");
     browser.open("messages/cards/0/0?topic=cards");

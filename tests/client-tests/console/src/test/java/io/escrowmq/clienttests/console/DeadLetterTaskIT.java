@@ -26,7 +26,7 @@ final class DeadLetterTaskIT {
   @Test
   void handlesDeadLettersByTheirError(OperatorFixture fixture) throws Exception {
     RestUser rest = fixture.rest();
-    int brokers = fixture.brokers().size();
+
     sendRefunds(fixture);
     AtomicBoolean repaired = new AtomicBoolean();
     List<String> refunded = new CopyOnWriteArrayList<>();
@@ -40,19 +40,18 @@ final class DeadLetterTaskIT {
                   }
                   refunded.add(message.topic() + " " + message.text());
                 })) {
-      await().atMost(TIMEOUT).untilAsserted(() -> assertRemaining(rest, 3 * brokers));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertRemaining(rest, 3));
       repaired.set(true);
-      fixture.selectBroker(fixture.brokers().getFirst());
+
       handleInConsole(fixture.browser());
 
-      // Without a broker, a request covers the dead letters of the other brokers too.
       assertThat(rest.send(200, "POST", LETTERS + "/resends", "{'all':{'error':'late'}}"))
-          .contains("\"count\":" + (brokers - 1), "\"resentBefore\":1");
+          .contains("\"count\":0", "\"resentBefore\":1");
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(() -> assertThat(refunded).hasSize(brokers).containsOnly("refunds late"));
+          .untilAsserted(() -> assertThat(refunded).containsExactly("refunds late"));
     }
-    int remaining = 3 * brokers - 2;
+    int remaining = 1;
     assertRemaining(rest, remaining);
     assertThat(rest.get(200, LETTERS)).contains("late refund").doesNotContain("duplicate");
     assertThat(rest.get(200, LETTERS + "/export")).contains("\"body\":\"late\"");
@@ -68,17 +67,18 @@ final class DeadLetterTaskIT {
   private static void sendRefunds(OperatorFixture fixture) throws Exception {
     fixture.rest().send(201, "POST", "/topics", "{'name':'refunds','queues':1}");
     fixture.rest().send(201, "POST", "/topics", "{'name':'refunds-review','queues':1}");
-    for (String broker : fixture.brokers()) {
-      for (String body : List.of("late", "disputed", "duplicate")) {
-        fixture
-            .rest()
-            .send(
-                201,
-                "POST",
-                "/messages?broker=" + broker,
-                "{'topic':'refunds','keys':['refund-%s'],'body':'%s'}"
-                    .formatted(body.length(), body));
-      }
+    // In a cluster, the three dead letters have the same position on different brokers.
+    List<String> bodies = List.of("late", "disputed", "duplicate");
+    for (String body : bodies) {
+      String broker = fixture.brokers().get(bodies.indexOf(body) % fixture.brokers().size());
+      fixture
+          .rest()
+          .send(
+              201,
+              "POST",
+              "/messages?broker=" + broker,
+              "{'topic':'refunds','keys':['refund-%s'],'body':'%s'}"
+                  .formatted(body.length(), body));
     }
   }
 
@@ -133,7 +133,7 @@ final class DeadLetterTaskIT {
     rest.send(200, "DELETE", "/delayed/" + id + "?preview=true", "");
 
     Browser browser = fixture.browser();
-    fixture.selectBroker(broker);
+
     browser.open("delayed?topic=standing-orders");
     browser.click(By.cssSelector("a.row"));
     browser.sees("900 EUR");
@@ -150,9 +150,7 @@ final class DeadLetterTaskIT {
   }
 
   private static String audit(OperatorFixture fixture, String action) throws Exception {
-    return fixture
-        .rest()
-        .get(200, "/audit?action=" + action + "&broker=" + fixture.brokers().getFirst());
+    return fixture.rest().get(200, "/audit?action=" + action);
   }
 
   private static void assertRemaining(RestUser rest, int count) throws Exception {

@@ -142,7 +142,7 @@ final class HistoryTaskIT {
     fixture.rest().send(201, "POST", "/topics", "{'name':'sized-b','queues':1}");
     fixture.rest().send(201, "POST", "/groups", "{'name':'sized-readers'}");
     try (EscrowClient client = fixture.client()) {
-      fixture.selectBroker(client.send(Outgoing.to("sized-b", "x".repeat(2_000))).broker());
+      client.send(Outgoing.to("sized-b", "x".repeat(2_000)));
     }
     Browser browser = fixture.browser();
 

@@ -1,5 +1,6 @@
 package io.escrowmq.clienttests.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.light.EscrowClient;
@@ -15,18 +16,21 @@ import org.openqa.selenium.By;
 
 /**
  * One server and one browser for all tests of an operator's tasks; each test uses its own topics,
- * groups and users. Campaigns and {@code -Descrowmq.brokers=3} run three brokers on PostgreSQL.
+ * groups and users. Campaigns and {@code -Descrowmq.brokers=3} run three servers on PostgreSQL. The
+ * browser then uses a drained one, so that all data is on other servers.
  */
 final class OperatorFixture implements AutoCloseable {
 
   static final String ADMIN = "admin";
   static final String SECRET = "operator-secret";
 
+  private static final String ASKED = "asked";
   private static final int BROKERS =
       Integer.getInteger("escrowmq.brokers", Boolean.getBoolean("escrowmq.campaign") ? 3 : 1);
 
   private final Browser browser;
   private final ServerProcess server;
+  private final List<ServerProcess> others = new ArrayList<>();
 
   /** Passes the fixture to a test as a parameter, with the administrator logged in. */
   static final class Resolver extends TypeBasedParameterResolver<OperatorFixture> {
@@ -46,12 +50,14 @@ final class OperatorFixture implements AutoCloseable {
 
   private OperatorFixture(Browser browser) {
     this.browser = browser;
-    server =
-        ServerProcess.start(ServerProcess.newFolder("tasks"), settings().toArray(String[]::new));
+    for (int other = 1; other < BROKERS; other++) {
+      others.add(start("other-" + other));
+    }
+    server = start(ASKED);
     browser.at(server.http() + "/console/");
   }
 
-  private static List<String> settings() {
+  private static ServerProcess start(String name) {
     List<String> settings = new ArrayList<>();
     settings.add("--escrowmq.history.sample-interval=1s");
     settings.add("--escrowmq.security.enabled=true");
@@ -65,18 +71,25 @@ final class OperatorFixture implements AutoCloseable {
     if (BROKERS > 1) {
       settings.addAll(Database.settings("tasks"));
       settings.add("--escrowmq.cluster.shards=" + BROKERS);
-      settings.add("--escrowmq.cluster.server-name=alone");
+      settings.add("--escrowmq.cluster.server-name=" + name);
       // With a shorter lease, a server that stalls on a busy machine loses its shards.
       settings.add("--escrowmq.cluster.lease=30s");
     }
-    return settings;
+    return ServerProcess.start(ServerProcess.newFolder("tasks"), settings.toArray(String[]::new));
   }
 
   private void awaitBrokers() {
     if (BROKERS > 1) {
-      await("all brokers to be served")
+      await("the other servers to serve all brokers")
           .atMost(Duration.ofMinutes(2))
-          .until(() -> rest().get(200, "/cluster").split("\"served\":true", -1).length > BROKERS);
+          .untilAsserted(() -> {
+            rest().send(200, "POST", "/cluster/drain", "");
+            String cluster = rest().get(200, "/cluster");
+            assertThat(cluster.split("\"served\":true", -1)).hasSize(BROKERS + 1);
+            assertThat(cluster.substring(cluster.indexOf("\"brokers\"")))
+                .doesNotContain("\"server\":\"" + ASKED)
+                .contains("\"server\":\"other-1", "\"server\":\"other-" + (BROKERS - 1));
+          });
     }
   }
 
@@ -124,15 +137,9 @@ final class OperatorFixture implements AutoCloseable {
     browser.sees("Overview", user);
   }
 
-  /** Selects a broker in the console's header, if there are several. */
-  void selectBroker(String name) {
-    if (BROKERS > 1) {
-      browser.choose("Broker", name);
-    }
-  }
-
   @Override
   public void close() {
     server.close();
+    others.forEach(ServerProcess::close);
   }
 }
