@@ -2,11 +2,13 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
+import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.intake.IntakeManager;
+import io.escrowmq.broker.intake.IntakeRouter;
 import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
@@ -32,11 +34,13 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
 import io.escrowmq.broker.sagas.SagaRouter;
+import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.streams.StreamComponents;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.access.PathRights;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
@@ -51,7 +55,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -202,6 +205,7 @@ final class BrokerComponents {
             sending.encoder,
             core.audit(),
             core.counters());
+    core.catalog().beforeApply(next -> receiver.beforeCatalogChange(core.catalog().image(), next));
     return new ShardForwarder(core.storage(), core.runtime(), receiver);
   }
 
@@ -216,7 +220,10 @@ final class BrokerComponents {
         sagaEncoder,
         core.audit(),
         core.counters(),
-        new SagaRouter(core.runtime().peers(), core.runtime().time(), Optional::empty),
+        new SagaRouter(
+            core.runtime().peers(),
+            core.runtime().time(),
+            () -> core.catalog().image().topic(SagaDesk.TOPIC).map(PlacedTopic::layout)),
         forwarder);
   }
 
@@ -385,14 +392,19 @@ final class BrokerComponents {
    * yet.
    */
   IntakeManager intakes(IdGenerator idGenerator) {
+    MessageAdmission admission = sending.newAdmission(idGenerator);
+    IntakeRouter router =
+        new IntakeRouter(
+            core.runtime().peers(), core.catalog(), core.topicManager(), admission, forwarder);
     IntakeRowConverter messages =
-        new IntakeRowConverter(
-            core.settings(),
-            core.topicManager(),
-            sending.encoder,
-            sending.newAdmission(idGenerator));
+        new IntakeRowConverter(core.settings(), core.topicManager(), sending.encoder, admission);
     return new IntakeManager(
-        core.runtime().time(), core.admissionControl(), messages, core.writes(), core.counters());
+        core.runtime().time(),
+        core.admissionControl(),
+        messages,
+        router,
+        core.writes(),
+        core.counters());
   }
 
   Map<String, Long> statistics() {

@@ -176,6 +176,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.core.coordinator().runDue(components.core.runtime().time().nowMs());
   }
 
+  /** Polls each intake table of a broker from {@link #startStepped} once. */
+  public void runIntakes() {
+    intakeManager.runOnce();
+  }
+
   private static MessageBroker assemble(
       BrokerSettings settings,
       Storage storage,

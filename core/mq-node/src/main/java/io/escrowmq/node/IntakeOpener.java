@@ -1,15 +1,19 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.intake.ShardIntake;
 import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Opens the configured intake (outbox) tables, and registers them with the broker, which moves
@@ -55,19 +59,36 @@ final class IntakeOpener {
 
   private void openInStoreDatabase(
       MessageBroker broker, Storage storage, String name, IntakeSettings intake) {
-    IntakeScope scope = new IntakeScope(intake.schema(), intake.part(), intake.parts());
+    if (intake.part() == 0 && intake.parts() == 1) {
+      broker.addIntake(
+          name, openScope(storage, name, IntakeScope.all(intake.schema())), intake.topics());
+      return;
+    }
+    Optional<StoreIntake> part =
+        intake.part() < intake.parts()
+            ? Optional.of(
+                openScope(
+                    storage, name, new IntakeScope(intake.schema(), intake.part(), intake.parts())))
+            : Optional.empty();
+    Supplier<Optional<StoreIntake>> whole =
+        () ->
+            intake.part() == 0
+                ? Optional.of(openScope(storage, name, IntakeScope.all(intake.schema())))
+                : Optional.empty();
     broker.addIntake(
-        name,
-        storage
-            .intake(scope)
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "the store cannot read an intake table within its own commits ("
-                        + settings.storageType()
-                        + "): set the application's database in escrowmq.intake."
-                        + name
-                        + ".url")),
-        intake.topics());
+        name, new ShardIntake(part, whole, broker.catalog()::isActive, time), intake.topics());
+  }
+
+  private StoreIntake openScope(Storage storage, String name, IntakeScope scope) {
+    return storage
+        .intake(scope)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the store cannot read an intake table within its own commits ("
+                    + settings.storageType()
+                    + "): set the application's database in escrowmq.intake."
+                    + name
+                    + ".url"));
   }
 
   private ForeignIntake openExternal(MessageBroker broker, IntakeSettings intake) {

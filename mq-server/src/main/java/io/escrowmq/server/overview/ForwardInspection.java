@@ -21,7 +21,7 @@ final class ForwardInspection {
           null,
           nowMs - waitedMs,
           "Enqueued messages, saga starts or step replies are waiting for another shard; check"
-              + " that every shard is served and accepts messages",
+              + " that every shard is served and accepts messages, and that no resize waits for a transaction",
           DetailsLink.CLUSTER);
     }
   }

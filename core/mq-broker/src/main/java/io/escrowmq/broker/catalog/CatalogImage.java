@@ -118,6 +118,28 @@ public final class CatalogImage {
     return entry(kind.key(name)).rowOn(shard);
   }
 
+  /** Whether the shards are checking a change of the topic, and so may refuse its messages. */
+  public boolean isBeingChanged(String topic) {
+    return head.checks().stream().anyMatch(it -> it.topic().equals(topic));
+  }
+
+  /** Whether this version checks, resizes or deletes a topic of an earlier version. */
+  public boolean affectsQueuesOf(CatalogImage earlier) {
+    return !earlier.isActive()
+        || !head.checks().isEmpty()
+        || newerThan(earlier).stream()
+            .anyMatch(it ->
+                earlier.entry(it.key()).layout().isPresent()
+                    && !it.layout().equals(earlier.entry(it.key()).layout()));
+  }
+
+  /** Whether a topic of several shards is older than the catalog, and has not changed since. */
+  public boolean hasMigratedLayout(String topic) {
+    CatalogEntry entry = entry(CatalogKind.TOPIC.key(topic));
+    return entry.version() == head.firstVersion()
+        && entry.layout().filter(it -> it.shards().size() > 1).isPresent();
+  }
+
   CatalogHead head() {
     return head;
   }

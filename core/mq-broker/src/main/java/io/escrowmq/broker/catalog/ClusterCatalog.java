@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -183,6 +184,35 @@ public final class ClusterCatalog implements BrokerFeature {
       StoreWrites.ifAppliedLate(e, worker::wake);
       throw e;
     }
+  }
+
+  /**
+   * Gives a topic with {@link CatalogImage#hasMigratedLayout} a new layout version, so that ordered
+   * groups finish its stored messages before any later ones. Only for shard 0. Blocks.
+   */
+  public void renewMigratedLayout(String topic) {
+    if (image().hasMigratedLayout(topic)) {
+      var _ = change(draft -> draft.renewMigratedLayout(topic));
+    }
+  }
+
+  /** Whether another shard is known to have applied exactly this version. Blocks. */
+  public boolean hasApplied(int shard, CatalogImage image) {
+    return shards
+        .status(shard, image)
+        .filter(it -> it.appliedVersion() == image.version())
+        .isPresent();
+  }
+
+  /** Whether another shard's own rows have the topic, or cannot be read. Blocks. */
+  public boolean mayHaveTopicElsewhere(String topic) {
+    return IntStream.range(0, shards.peers().count())
+        .filter(it -> it != shards.peers().self())
+        .anyMatch(it ->
+            shards
+                .tryRead(it, CatalogKind.TOPIC.key(topic)::rowIn)
+                .map(Optional::isPresent)
+                .orElse(true));
   }
 
   /** Returns an object of the newest version. Blocks. */

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.forwarding;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.catalog.CatalogImage;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -50,8 +51,18 @@ public final class ForwardReceiver {
     this.counters = counters;
   }
 
+  /**
+   * Stores the enqueued messages that were routed by the applied catalog version, before the next
+   * version changes their queues. Other versions do not wait, so that a full shard follows them.
+   */
+  public void beforeCatalogChange(CatalogImage applied, CatalogImage next) {
+    if (peers.self() != 0 && next.affectsQueuesOf(applied)) {
+      boolean _ = catchUp(0);
+    }
+  }
+
   /** Stores all messages that the source holds for this shard. Returns whether it found any. */
-  public boolean catchUp(int source) {
+  boolean catchUp(int source) {
     ForwardRows sourceRows = new ForwardRows(peers.tables(source));
     long last = sourceRows.sentTo(peers.self()).sequence();
     boolean found = false;

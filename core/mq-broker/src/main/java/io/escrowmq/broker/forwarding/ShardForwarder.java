@@ -42,6 +42,7 @@ public final class ShardForwarder implements BrokerFeature {
   private final BrokerRuntime runtime;
   private final ForwardReceiver receiver;
   private final Map<Integer, ForwardSender> senders = new ConcurrentHashMap<>();
+  private final Map<String, ForwardSender.Backlog> waitingRows = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new ArrayList<>();
   private final LongAdder forwarded = new LongAdder();
 
@@ -96,6 +97,17 @@ public final class ShardForwarder implements BrokerFeature {
     return senderTo(shard).backlog().messages();
   }
 
+  /** Reports the rows that stay in an intake table, because their shard cannot take them yet. */
+  public void setWaitingRows(String intake, int rows) {
+    waitingRows.compute(
+        intake,
+        (_, before) ->
+            rows == 0
+                ? null
+                : new ForwardSender.Backlog(
+                    rows, before == null ? runtime.time().nowMs() : before.sinceMs()));
+  }
+
   private ForwardSender senderTo(int shard) {
     return senders.computeIfAbsent(shard, _ -> new ForwardSender(shard, storage, runtime));
   }
@@ -147,8 +159,9 @@ public final class ShardForwarder implements BrokerFeature {
     long nowMs = runtime.time().nowMs();
     long waiting = 0;
     long sinceMs = nowMs;
-    for (ForwardSender sender : senders.values()) {
-      ForwardSender.Backlog backlog = sender.backlog();
+    List<ForwardSender.Backlog> backlogs = new ArrayList<>(waitingRows.values());
+    senders.values().forEach(it -> backlogs.add(it.backlog()));
+    for (ForwardSender.Backlog backlog : backlogs) {
       waiting += backlog.messages();
       sinceMs = Math.min(sinceMs, backlog.sinceMs());
     }

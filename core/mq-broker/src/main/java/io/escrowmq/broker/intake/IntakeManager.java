@@ -24,6 +24,7 @@ public final class IntakeManager implements AutoCloseable {
   private final TimeSource time;
   private final BrokerAdmissionControl admissionControl;
   private final IntakeRowConverter converter;
+  private final IntakeRouter router;
   private final BrokerWrites writes;
   private final BrokerCounters counters;
   private final List<IntakeMover> movers = new CopyOnWriteArrayList<>();
@@ -32,11 +33,13 @@ public final class IntakeManager implements AutoCloseable {
       TimeSource time,
       BrokerAdmissionControl admissionControl,
       IntakeRowConverter converter,
+      IntakeRouter router,
       BrokerWrites writes,
       BrokerCounters counters) {
     this.time = time;
     this.admissionControl = admissionControl;
     this.converter = converter;
+    this.router = router;
     this.writes = writes;
     this.counters = counters;
   }
@@ -44,13 +47,19 @@ public final class IntakeManager implements AutoCloseable {
   /** Registers and checks a table. {@link #start} starts moving its rows. */
   public void add(String name, StoreIntake table, IntakeTopicAllowlist topics) {
     IntakeMover mover =
-        new IntakeMover(name, table, topics, time, admissionControl, converter, writes, counters);
+        new IntakeMover(
+            name, table, topics, time, admissionControl, converter, router, writes, counters);
     movers.add(mover);
     mover.check();
   }
 
   public void start() {
     movers.forEach(IntakeMover::start);
+  }
+
+  /** Polls each table once on the calling thread, instead of {@link #start}. */
+  public void runOnce() {
+    movers.forEach(IntakeMover::runOnce);
   }
 
   public void addTo(Map<String, Long> statistics) {

@@ -3,18 +3,15 @@ package io.escrowmq.broker.intake;
 import io.escrowmq.broker.intake.IntakeRowConverter.PlannedRow;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.writes.BrokerWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -70,6 +64,7 @@ public final class IntakeMover implements Runnable {
   private final TimeSource time;
   private final BrokerAdmissionControl admissionControl;
   private final IntakeRowConverter converter;
+  private final IntakeRouter router;
   private final BrokerWrites writes;
   private final BrokerCounters counters;
   private final Metrics metrics = new Metrics();
@@ -94,6 +89,7 @@ public final class IntakeMover implements Runnable {
       TimeSource time,
       BrokerAdmissionControl admissionControl,
       IntakeRowConverter converter,
+      IntakeRouter router,
       BrokerWrites writes,
       BrokerCounters counters) {
     this.name = name;
@@ -102,6 +98,7 @@ public final class IntakeMover implements Runnable {
     this.time = time;
     this.admissionControl = admissionControl;
     this.converter = converter;
+    this.router = router;
     this.writes = writes;
     this.counters = counters;
     this.lastActiveNs = time.nanos();
@@ -204,7 +201,7 @@ public final class IntakeMover implements Runnable {
   /**
    * Runs one iteration. Returns false after a failure, so that the caller backs off and retries.
    */
-  private boolean runOnce() {
+  boolean runOnce() {
     try {
       if (source.isEmpty()) {
         findSource();
@@ -230,13 +227,17 @@ public final class IntakeMover implements Runnable {
     int maxRows = MAX_BATCH_ROWS + Math.min(postponed.size(), MAX_SKIPPED_ROWS);
     List<IntakeRow> rows =
         table.read(maxRows, MAX_BATCH_BYTES).stream().filter(this::isEligible).toList();
-    if (rows.isEmpty()) {
+    IntakeRouter.Round round = router.newRound();
+    long rejected = metrics.rejected.sum();
+    List<PlannedRow> planned = plan(rows, round);
+    round.reportWaiting(name);
+    if (planned.isEmpty() && rejected == metrics.rejected.sum()) {
       boolean idle = nowNs - lastActiveNs >= IDLE_AFTER.toNanos();
-      table.await(idle ? IDLE_POLL_INTERVAL : POLL_INTERVAL, idle);
+      table.await(idle ? IDLE_POLL_INTERVAL : POLL_INTERVAL, idle && rows.isEmpty());
       return;
     }
     lastActiveNs = nowNs;
-    boolean _ = write(plan(rows));
+    boolean _ = write(planned, round);
     // A commit for every one or two rows would cost more than the rows themselves, so let rows
     // accumulate unless there is a backlog.
     Duration linger = rows.size() < HIGH_RATE_ROWS ? POLL_INTERVAL : HIGH_RATE_POLL_INTERVAL;
@@ -254,13 +255,13 @@ public final class IntakeMover implements Runnable {
                     .noneMatch(other -> other.orderingKey().equals(row.orderingKey())));
   }
 
-  private List<PlannedRow> plan(List<IntakeRow> rows) {
+  private List<PlannedRow> plan(List<IntakeRow> rows, IntakeRouter.Round round) {
     List<PlannedRow> plannedRows = new ArrayList<>(rows.size());
     for (IntakeRow row : rows) {
       try {
         if (isEligible(row)) {
           converter.topicsOf(row).forEach(topics::check);
-          plannedRows.add(converter.plan(row, source.orElseThrow()));
+          converter.plan(row, source.orElseThrow(), round).ifPresent(plannedRows::add);
         }
       } catch (BrokerException e) {
         if (e.code() == ErrorCode.INTERNAL) {
@@ -283,12 +284,12 @@ public final class IntakeMover implements Runnable {
    * row does not block the others. Stops after the first stored part and returns true, because a
    * {@link RelayedIntake} accepts only one batch for each poll.
    */
-  private boolean write(List<PlannedRow> plannedRows) {
+  private boolean write(List<PlannedRow> plannedRows, IntakeRouter.Round round) {
     if (plannedRows.isEmpty()) {
       return false;
     }
     try {
-      send(plannedRows);
+      send(plannedRows, round);
       return true;
     } catch (BrokerException e) {
       if (!isBatchSpecific(e)) {
@@ -296,9 +297,10 @@ public final class IntakeMover implements Runnable {
       }
       int size = plannedRows.size();
       if (size > 1) {
-        return write(plannedRows.subList(0, size / 2))
+        return write(plannedRows.subList(0, size / 2), round)
             || write(
-                plannedRows.stream().skip(size / 2).filter(one -> isEligible(one.row())).toList());
+                plannedRows.stream().skip(size / 2).filter(one -> isEligible(one.row())).toList(),
+                round);
       }
       if (e.getCause() instanceof StorageException.TooLarge) {
         reject(plannedRows.getFirst().row(), e.describe());
@@ -316,52 +318,27 @@ public final class IntakeMover implements Runnable {
             && cause.isBatchSpecific());
   }
 
-  private void send(List<PlannedRow> plannedRows) {
-    WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
-    long bytes = 0;
-    for (PlannedRow one : plannedRows) {
-      batch.add(one.write().mutation());
-      bytes += one.write().message().size();
-    }
-    long weight = bytes;
+  /** A batch is not applied after a change of the catalog. The next poll then routes it again. */
+  private void send(List<PlannedRow> plannedRows, IntakeRouter.Round round) {
+    long weight = plannedRows.stream().mapToLong(it -> it.write().message().size()).sum();
     MovedRows rows = MovedRows.of(plannedRows.stream().map(PlannedRow::row).toList());
     admissionControl.acquire(weight);
     try {
-      var receipt =
-          awaited(
-              admissionControl.track(
-                  () -> writes.write(batch.build(), it -> table.move(it, rows))));
-      if (!receipt.applied()) {
-        throw new BrokerException(
-            ErrorCode.NOT_SERVING,
-            "the store did not apply the batch",
-            "The write will be retried.");
+      if (round.write(
+          plannedRows,
+          batch -> admissionControl.track(() -> writes.write(batch, it -> table.move(it, rows))))) {
+        plannedRows.forEach(this::sent);
       }
     } finally {
       admissionControl.release(weight);
-    }
-    plannedRows.forEach(this::sent);
-  }
-
-  private static <T> T awaited(CompletionStage<T> stage) {
-    CompletableFuture<T> future = stage.toCompletableFuture();
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IllegalArgumentException refused) {
-        throw new BrokerException(
-            ErrorCode.MESSAGE_ILLEGAL,
-            "" + refused.getMessage(),
-            "The write will be retried.",
-            refused);
-      }
-      throw BrokerExceptions.of(e);
     }
   }
 
   private void sent(PlannedRow one) {
     metrics.moved.increment();
-    one.write().onStored(counters);
+    if (one.forward().isEmpty()) {
+      one.write().onStored(counters);
+    }
   }
 
   private void reject(IntakeRow row, String reason) {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.intake;
 
+import io.escrowmq.broker.forwarding.ForwardedMessage;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.AdmittedMessage;
@@ -12,7 +13,6 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.IntakeRow;
@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Converts rows of an intake table into messages, with the same validation and encoding as for
@@ -54,25 +55,44 @@ public final class IntakeRowConverter {
     this.admission = admission;
   }
 
-  /** An admitted row and the write that stores its message. */
-  public record PlannedRow(IntakeRow row, AdmittedMessage.MessageWrite write) {}
+  /**
+   * An admitted row and the write that stores its message.
+   *
+   * @param forward present if another shard performs that write
+   */
+  record PlannedRow(
+      IntakeRow row, AdmittedMessage.MessageWrite write, Optional<ForwardedMessage> forward) {}
 
   /**
    * Validates a row and converts it into the write of a message. Blocks while creating a missing
    * topic, if the settings allow automatic creation.
    *
    * @param source the id of the row's source table
+   * @return empty if the row must wait
    * @throws BrokerException if the row cannot be sent: permanently if the code's kind is {@link
    *     ErrorCode.Kind#USER}, otherwise temporarily
    */
-  public PlannedRow plan(IntakeRow row, long source) {
+  Optional<PlannedRow> plan(IntakeRow row, long source, IntakeRouter.Round round) {
     return BrokerExceptions.translate(() -> {
       if (!row.defect().isEmpty()) {
         throw illegal(row.defect(), "Correct the row.");
       }
       SendRequest request = request(row, text(row, uniqueKey(source, row)));
-      TopicConfig topic = admission.awaitTopic(request, SendOrigin.INTAKE);
-      return new PlannedRow(row, admission.admit(request, topic, SendOrigin.INTAKE).toWrite());
+      return round
+          .route(request, row.orderingKey())
+          .map(route -> {
+            AdmittedMessage admitted =
+                admission.admit(request, route.topic(), route.queue(), SendOrigin.INTAKE);
+            AdmittedMessage.MessageWrite write = admitted.toWrite();
+            return new PlannedRow(
+                row,
+                write,
+                round.isLocal(route)
+                    ? Optional.empty()
+                    : Optional.of(
+                        new ForwardedMessage(
+                            route.shard(), write.message(), admitted.deliverAtMs())));
+          });
     });
   }
 

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -111,14 +112,19 @@ public final class TopicLayouts implements BrokerFeature {
         .filter(it -> it.version() > TopicLayout.FIRST_VERSION);
   }
 
-  /** Whether all queues accept keyed messages of this layout version. Does not block. */
-  public boolean accepts(String topic, int version) {
+  /** Returns the queues of any shard that accept keyed messages of a layout version. Blocks. */
+  public IntPredicate openQueues(int shard, String topic, int version) {
     LayoutState state = state(topic);
-    LayoutRow row = state.row();
-    return !state.switching()
-        && row.version() == version
-        && row.peersSwitched()
-        && row.closedQueues().stream().noneMatch(row::isOpen);
+    LayoutRow row;
+    try {
+      boolean known = shard == runtime.peers().self() || version == TopicLayout.FIRST_VERSION;
+      row = known ? state.row() : LayoutRow.read(runtime.peers().tables(shard), topic);
+    } catch (StorageException e) {
+      LOG.debug("the layout of topic {} on shard {} cannot be read", topic, shard, e);
+      return _ -> false;
+    }
+    boolean switched = !state.switching() && row.version() == version && row.peersSwitched();
+    return queue -> switched && !(row.closedQueues().contains(queue) && row.isOpen(queue));
   }
 
   LayoutState state(String topic) {

@@ -272,11 +272,12 @@ public final class TopicManager implements TopicServices {
   }
 
   /**
-   * Returns the topic to which a client's message would go now, or the template from which that
-   * topic would be created. Creates nothing.
+   * Returns the topic to which a client's message would go now on any shard, or the template from
+   * which that topic would be created. Creates nothing.
    */
   public TopicConfig requireOpenForSend(String topic) {
-    TopicConfig found = topics.find(topic);
+    TopicConfig found =
+        configured(topic).or(() -> placement.placedElsewhere().apply(topic)).orElse(null);
     TopicConfig target = found != null && !isSystemName(topic) ? found : templateFor(topic, "");
     requireWritable(target);
     return target;

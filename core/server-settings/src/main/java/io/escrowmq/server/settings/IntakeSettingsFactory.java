@@ -32,9 +32,9 @@ final class IntakeSettingsFactory {
 
   /**
    * Returns the intakes whose rows one shard moves into queues. A table in the store's database is
-   * divided among all shards. A table in another database is handled only by the first shard,
-   * because the ids of the last moved rows, which prevent duplicates, are recorded in the store of
-   * a single shard.
+   * divided among the configured shards until the catalog is active. A table in another database is
+   * handled only by the first shard, because the ids of the last moved rows, which prevent
+   * duplicates, are recorded in the store of a single shard.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

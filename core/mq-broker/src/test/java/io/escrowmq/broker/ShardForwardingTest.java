@@ -1,0 +1,373 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.storage.ForeignIntake;
+import io.escrowmq.spi.storage.IntakeFigures;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Saga events and enqueued rows reach their shard, whichever shard receives them. */
+final class ShardForwardingTest {
+
+  private static final Pattern TOKEN = Pattern.compile("\"token\":\"[^\"]+\"");
+  private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+  private static final BrokerSettings.Topics USUAL = BrokerSettings.Topics.DEFAULT;
+  private static final BrokerSettings NO_AUTO_CREATION =
+      BrokerSettings.DEFAULT.withTopics(
+          new BrokerSettings.Topics(
+              false, 1, USUAL.maxReconsumeTimes(), USUAL.delayLevels(), false));
+
+  private final ListIntake intake = new ListIntake();
+  @AutoClose private CatalogCluster cluster;
+
+  @Test
+  void aSagaRunsOnceAndEndsWhicheverShardsGetItsStartsAndReplies() {
+    open(NO_AUTO_CREATION, true);
+    place("room", 1, 0, 1, 2);
+    place("trip-ended", 1, 0, 1, 2);
+    cluster.addShard().startForwarding();
+    KEYS.forEach(key -> IntStream.range(0, 4).forEach(shard -> start(shard, key)));
+    settle();
+    assertThat(everywhere("room")).hasSize(KEYS.size());
+
+    everywhere("room").forEach(it -> intake.add(SagaDesk.TOPIC, "", replyTo(it)));
+    settle();
+    assertThat(everywhere("trip-ended")).hasSize(KEYS.size());
+    assertThat(total("sagas-events-set-aside-total")).isZero();
+  }
+
+  @Test
+  void aSagaFromBeforeTheCatalogIsFoundEvenIfItsShardIsUnreadableAtFirst() {
+    open(BrokerSettings.DEFAULT, false);
+    KEYS.forEach(key -> start(2, key));
+    cluster.upgraded = true;
+    settle();
+
+    cluster.unreadable.add(2);
+    KEYS.forEach(key -> start(0, key));
+    start(0, "new");
+    everywhere("room").forEach(it -> send(0, replyTo(it)));
+    settle();
+    cluster.unreadable.clear();
+    settle();
+    assertThat(everywhere("room")).hasSize(KEYS.size() + 1);
+    assertThat(everywhere("trip-ended")).hasSize(KEYS.size());
+  }
+
+  @Test
+  void aReplyWithoutASagaIsSetAsideOnce() {
+    open(BrokerSettings.DEFAULT, true);
+    send(1, "{\"token\":\"%1$s-0-do-%1$s\",\"done\":1}".formatted("0".repeat(32)));
+    settle();
+    assertThat(total("forward-messages-total")).isEqualTo(2);
+    assertThat(total("sagas-events-set-aside-total")).isEqualTo(1);
+  }
+
+  @Test
+  void aQueryAtTheForwardingShardReturnsWhenTheSagaExists() {
+    open(BrokerSettings.DEFAULT, true);
+    start(0, "a");
+    assertThat(cluster.broker(0).operations().sagaAdmin().report("trip", "a", Duration.ZERO))
+        .isEmpty();
+    assertThat(cluster.broker(1).operations().sagaAdmin().report("trip", "a", Duration.ZERO))
+        .isPresent();
+
+    // The permission to decide a held reply depends on its step, on every shard.
+    send(2, replyTo(everywhere("room").getFirst()));
+    Message reply = messages(2, SagaDesk.TOPIC, 0).getFirst();
+    assertThat(cluster.broker(2).operations().sagaAdmin().commandTopicOf(reply)).contains("room");
+  }
+
+  @Test
+  void rowsWaitVisiblyForAStoppedShardAndArriveOnceInOrder() {
+    open(NO_AUTO_CREATION, true);
+    place("orders", 2, 1, 2);
+    enqueue("1");
+    cluster.stop(2);
+    enqueue("2");
+    cluster.stop(0);
+    restart(0);
+    cluster.pass(Duration.ofSeconds(20));
+    assertThat(cluster.broker(0).statistics())
+        .containsEntry("forward-waiting-messages", 8L)
+        .hasEntrySatisfying(
+            "forward-oldest-ms", it -> assertThat(it).isGreaterThanOrEqualTo(20_000));
+
+    place("other", 1, 0);
+    enqueue("3");
+    assertThat(cluster.broker(0).statistics()).containsEntry("forward-waiting-messages", 12L);
+    restart(2);
+    cluster.addShard().startForwarding();
+    enqueue("4");
+    settle();
+    assertInQueuesOf(layout(), "1", "2", "3", "4");
+    assertThat(intake.rejected).isEmpty();
+    assertThat(total("forward-waiting-messages")).isZero();
+    assertThat(TableScan.all(cluster.storage(0).tables(), "forward"))
+        .extracting(it -> it.key().asUtf8())
+        .containsExactly("sent/1", "sent/2");
+  }
+
+  @Test
+  void aShardStoresItsForwardsBeforeItResizes() {
+    // Only shard 0 polls, so nothing but the resize makes the others store their messages.
+    cluster = new CatalogCluster(3);
+    connect(0);
+    place("orders", 2, 0, 1, 2);
+    TopicLayout before = layout();
+    enqueue("1");
+    place("orders", 5, 0, 1, 2);
+    assertInQueuesOf(before, "1");
+  }
+
+  @Test
+  void rowsThatRaceWithAResizeAreRoutedAgain() {
+    open(BrokerSettings.DEFAULT, true);
+    place("orders", 2, 0, 1, 2);
+    KEYS.forEach(key -> intake.add("orders", key, "1"));
+    intake.add("%DLQ%group", "", "rejected after the others are routed");
+    intake.onReject = () -> place("orders", 5, 0, 1, 2);
+    settle();
+    assertThat(layout().queueCount()).isEqualTo(15);
+    assertInQueuesOf(layout(), "1");
+  }
+
+  @Test
+  void rowsOfANewTopicWaitForItsPlacement() {
+    open(BrokerSettings.DEFAULT, true);
+    enqueue("1");
+    settle();
+    assertThat(layout().shards()).hasSize(3);
+    assertInQueuesOf(layout(), "1");
+  }
+
+  @Test
+  void onlyARowThatNoShardCanTakeIsRejected() {
+    open(NO_AUTO_CREATION, false);
+    List.of(1, 2)
+        .forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
+    intake.add("missing", "", "x");
+    enqueue("1");
+    cluster.upgraded = true;
+    settle();
+    assertThat(intake.rejected).containsExactly("missing");
+    assertInQueuesOf(layout(), "1");
+    assertThat(layout().version())
+        .as("ordered groups finish the older messages first")
+        .isEqualTo(2);
+  }
+
+  @Test
+  void aLargeDelayedRowGoesToTheShardOfItsIdempotencyKey() {
+    open(BrokerSettings.DEFAULT, true);
+    place("orders", 1, 0, 1, 2);
+    long nowMs = cluster.time().nowMs();
+    intake.rows.add(
+        new IntakeRow(
+            1,
+            "orders",
+            "",
+            nowMs + 60_000,
+            nowMs,
+            Map.of(PropertyNames.IDEMPOTENCY_KEY, "b"),
+            ByteBuffer.allocate(3 << 20),
+            ""));
+    settle();
+    assertThat(everywhere("orders")).isEmpty();
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(messages(2, "orders", 0)).extracting(Message::bodyLength).containsExactly(3 << 20);
+  }
+
+  @Test
+  void aRestoredSourceLosesNoNewRowAndARestoredTargetReportsItsLoss() {
+    open(BrokerSettings.DEFAULT, true);
+    place("orders", 1, 1);
+    Storage source = cluster.backUp(0);
+    Storage target = cluster.backUp(1);
+    enqueue("1");
+    settle();
+    cluster.restore(0, source);
+    connect(0);
+    enqueue("2");
+    settle();
+    assertInQueuesOf(layout(), "1", "2");
+
+    cluster.restore(1, target);
+    connect(1);
+    enqueue("3");
+    settle();
+    assertInQueuesOf(layout(), "3");
+    assertThat(TableScan.all(cluster.storage(1).tables(), "audit"))
+        .anyMatch(it -> it.value().asUtf8().contains("forward.lost"));
+  }
+
+  private void open(BrokerSettings settings, boolean upgraded) {
+    cluster = new CatalogCluster(3, settings, upgraded);
+    IntStream.range(0, 3).forEach(this::connect);
+    cluster.settle();
+  }
+
+  private void restart(int shard) {
+    cluster.start(shard);
+    connect(shard);
+  }
+
+  private void connect(int shard) {
+    cluster.broker(shard).startForwarding();
+    if (shard == 0) {
+      cluster.broker(0).addIntake("bank", intake, IntakeTopicAllowlist.ALL);
+    }
+  }
+
+  private void settle() {
+    for (int i = 0; i < 6; i++) {
+      cluster.broker(0).runIntakes();
+      cluster.settle();
+    }
+  }
+
+  private void place(String topic, int queues, Integer... shards) {
+    cluster
+        .catalog()
+        .change(
+            it -> it.put(CatalogKind.TOPIC, topic, TopicConfig.of(topic, queues), Set.of(shards)));
+  }
+
+  private TopicLayout layout() {
+    return cluster.catalog().image().topic("orders").orElseThrow().layout();
+  }
+
+  private void enqueue(String body) {
+    KEYS.forEach(key -> intake.add("orders", key, body));
+    cluster.broker(0).runIntakes();
+  }
+
+  private void assertInQueuesOf(TopicLayout layout, String... bodies) {
+    for (String key : KEYS) {
+      TopicLayout.Target target = layout.queueOf(key);
+      assertThat(messages(target.shard(), "orders", target.queue()))
+          .as(key)
+          .filteredOn(it -> it.property(PropertyNames.ORDERING_KEY).equals(Optional.of(key)))
+          .map(SampleMessages::textOf)
+          .containsExactly(bodies);
+    }
+    assertThat(everywhere("orders")).hasSize(KEYS.size() * bodies.length);
+  }
+
+  private void start(int shard, String key) {
+    send(
+        shard,
+        "{\"saga\":\"trip\",\"key\":\"%s\",\"steps\":[{\"name\":\"room\",\"command\":1}]}"
+            .formatted(key));
+  }
+
+  private void send(int shard, String event) {
+    BrokerFixture.get(
+        cluster.broker(shard).sending().send(Requests.to(SagaDesk.TOPIC).body(event).build()));
+  }
+
+  private static String replyTo(Message command) {
+    return "{"
+        + TOKEN.matcher(SampleMessages.textOf(command)).results().findFirst().orElseThrow().group()
+        + ",\"done\":1}";
+  }
+
+  private IntStream shards() {
+    return IntStream.iterate(0, it -> cluster.broker(it) != null, it -> it + 1);
+  }
+
+  private long total(String statistic) {
+    return shards().mapToLong(it -> cluster.broker(it).statistics().get(statistic)).sum();
+  }
+
+  private List<Message> everywhere(String topic) {
+    List<Message> all = new ArrayList<>();
+    shards()
+        .forEach(shard ->
+            IntStream.range(0, 16).forEach(queue -> all.addAll(messages(shard, topic, queue))));
+    return all;
+  }
+
+  private List<Message> messages(int shard, String topic, int queue) {
+    try (MessageBatch batch =
+        cluster
+            .storage(shard)
+            .log()
+            .read(new QueueId(topic, queue), 0, new ReadLimits(1_000, 1 << 24))) {
+      return batch.messages().stream().map(Message::copy).toList();
+    }
+  }
+
+  private static final class ListIntake implements ForeignIntake {
+    final List<IntakeRow> rows = new ArrayList<>();
+    final List<String> rejected = new ArrayList<>();
+    Runnable onReject = () -> {};
+    private long lastId;
+
+    void add(String topic, String key, String body) {
+      rows.add(
+          new IntakeRow(
+              ++lastId, topic, key, 0, 0, Map.of(), StandardCharsets.UTF_8.encode(body), ""));
+    }
+
+    @Override
+    public long check() {
+      return 1;
+    }
+
+    @Override
+    public List<IntakeRow> read(int maxRows, long maxBytes) {
+      return List.copyOf(rows);
+    }
+
+    @Override
+    public void remove(MovedRows moved) {
+      rows.removeIf(it -> moved.ids().contains(it.id()));
+    }
+
+    @Override
+    public void reject(IntakeRow row, String reason) {
+      rows.remove(row);
+      rejected.add(row.topic());
+      onReject.run();
+    }
+
+    @Override
+    public void await(Duration timeout, boolean idle) {}
+
+    @Override
+    public IntakeFigures figures() {
+      return IntakeFigures.NONE;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
